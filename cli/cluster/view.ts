@@ -9,6 +9,7 @@ import type { Cluster } from "./cluster";
 import { extractError } from "./kubectl";
 import { readMembership, type Membership } from "./membership";
 import { askOldMembers, type OldMember } from "./old-members";
+import { readPendingChange, type PendingChange } from "./pending-change";
 import { isReady, findObstacle } from "./pods";
 import { parseReport, REPORT_SCRIPT, type PodReport } from "./pod-report";
 import { isFence, parseReason, type Code, type Reason } from "./reason";
@@ -40,6 +41,8 @@ export interface View {
     membership?: Membership;
     /** Only while `joinExisting` is set, and there is a membership. */
     oldMembers?: OldMember[];
+    /** Only while no rollout is running or has failed. */
+    pendingChange?: PendingChange;
     /** Why there is no membership. */
     problem?: string;
     /** Only `status` and the doctor read this. */
@@ -86,6 +89,9 @@ export async function readView(cluster: Cluster, hurried = false): Promise<View>
     if (view.membership && joinedUrls(view).length > 0) {
         const { name } = members.find(({ report }) => report?.hasQuorum)!;
         view.oldMembers = await askOldMembers(cluster, name, view.membership.members);
+    }
+    if (!rolloutState(view)) {
+        view.pendingChange = await readPendingChange(view);
     }
     return view;
 }

@@ -9,7 +9,7 @@ import { DATA_ROOT, RESERVE_BYTES } from "../cluster/pod-report";
 import { parseReason } from "../cluster/reason";
 import { memberAt, readView, type Member, type View } from "../cluster/view";
 import { EXIT, Refusal, UsageError } from "../support/errors";
-import { print, say, formatSize, type OutputOptions } from "../support/output";
+import { print, quoted, say, formatSize, type OutputOptions } from "../support/output";
 
 type Options = OutputOptions & { member?: number };
 
@@ -40,7 +40,7 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
     }
     if (!isCopy && report.freeBytes < report.metrics!.dbSize + RESERVE_BYTES) {
         throw new Refusal(
-            `the volume of ${name} has too little free space for a temporary copy. Use your own etcdctl instead: ${cluster.command("connect -- etcdctl snapshot save FILE")}`,
+            `the volume of ${name} has too little free space for a temporary copy. Use your own etcdctl instead: ${cluster.command(`connect -- etcdctl snapshot save ${quoted(file)}`)}`,
         );
     }
     const part = `${file}.part`;

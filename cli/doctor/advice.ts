@@ -7,6 +7,7 @@ import { wasNeverReady } from "./deadlines";
 import { SAFE, UNCHANGED, type Advice } from "./finding";
 import { keptPassword, otherCluster } from "./kept-volumes";
 import { adviseOnScheduling } from "./unschedulable";
+import { acceptVolumes, raiseMemoryLimit, raiseStorageSize, recoverFromNewest, revertVersion } from "./values";
 
 interface Case {
     view: View;
@@ -31,8 +32,8 @@ const RESIZE = "docs/operations.md, 'Resize volumes'";
 const LOSS = "The recovery loses the writes that its source lacks.";
 
 const setting =
-    (next: string, manual: string, advice?: string, data = SAFE) =>
-    (): Advice => ({ data, advice, next, manual });
+    (next: string | ((view: View) => string), manual: string, advice?: string, data = SAFE) =>
+    ({ view }: Case): Advice => ({ data, advice, next: typeof next === "string" ? next : next(view), manual });
 
 const inspect =
     (manual: string, advice?: string, data = UNCHANGED) =>
@@ -136,8 +137,8 @@ export function whenOverdue(found: Case, usual: Advice, hasWarning: boolean): Ad
     return run(restart, usual.manual, advice, usual.data)(found);
 }
 
-const volumeFull: Rule = ["volume-full", setting("pulumi config set storageSize SIZE && pulumi up", RESIZE)];
-const wrongVersion: Rule = ["wrong-version", setting("pulumi config set version VERSION && pulumi up", CRASHES)];
+const volumeFull: Rule = ["volume-full", setting(raiseStorageSize, RESIZE)];
+const wrongVersion: Rule = ["wrong-version", setting(revertVersion, CRASHES)];
 const recovering: Rule = ["recovering", run("status --watch", QUORUM_LOST, "A recovery is pending.", LOSS)];
 const passing: Rule = [
     "starting",
@@ -153,10 +154,7 @@ export const CAUSES = {
     "crash-disk": volumeFull,
     "crash-flag": ["bad-flag", setting("pulumi up", CRASHES, "Correct etcdFlags first.")],
     "crash-inconsistent": ["inconsistent-member", ({ command }) => compareHashes(command)],
-    "crash-memory": [
-        "out-of-memory",
-        setting("pulumi config set --path resources.limits.memory SIZE && pulumi up", CRASHES),
-    ],
+    "crash-memory": ["out-of-memory", setting(raiseMemoryLimit, CRASHES)],
     "crash-version": wrongVersion,
     "held-generation": ["fenced", fenced],
     "held-other-namespace": [
@@ -172,7 +170,7 @@ export const CAUSES = {
     "held-rolled-back": [
         "volume-rolled-back",
         setting(
-            "pulumi config set acceptVolumes NEW-VALUE && pulumi up",
+            acceptVolumes,
             "docs/disaster-recovery.md, 'Volume rollback'",
             "Continue only if you rolled back all volumes on purpose.",
             "The writes since the volume snapshot are missing from this volume.",
@@ -264,7 +262,7 @@ export const CAUSES = {
     "wait-recovery-without-data": [
         "recovering",
         setting(
-            "pulumi config set recoverFrom ORDINAL && pulumi up",
+            recoverFromNewest,
             QUORUM_LOST,
             "This recovery can never begin. Choose an ordinal that has data, or restore a backup.",
             UNCHANGED,
@@ -362,7 +360,7 @@ export const LESSER: Record<Exclude<Code, keyof typeof CAUSES>, Rule> = {
         ({ member, kubectl }) => ({
             data: SAFE,
             advice: "The member joins once its volume has the new size.",
-            next: kubectl(`describe pvc ${member.claim?.metadata?.name ?? "PVC"}`),
+            next: kubectl(`describe pvc ${PVC_TEMPLATE}-${member.name}`),
             manual: RESIZE,
         }),
     ],

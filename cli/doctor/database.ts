@@ -10,6 +10,7 @@ import { findRequest } from "../recovery/request";
 import { compareHashes } from "./advice";
 import { SAFE, type Advice, type Found } from "./finding";
 import { resumingCommand } from "./unfinished";
+import { raiseQuota, raiseStorageSize } from "./values";
 
 /** The threshold of the alert EtcdQuotaLow. */
 const QUOTA_LOW = 0.75;
@@ -90,12 +91,13 @@ function shrinkBelow(view: View, share: number): Advice {
     }
     if (live > 0 && servingMembers(view).some(({ report }) => report!.freeBytes < live + RESERVE_BYTES)) {
         const advice = "A volume cannot hold the second copy of the data that a defragmentation needs.";
-        return { data: SAFE, advice, next: "pulumi config set storageSize SIZE && pulumi up", manual: MANUAL };
+        return { data: SAFE, advice, next: raiseStorageSize(view), manual: MANUAL };
     }
     return { data: SAFE, next: view.cluster.command("reclaim"), manual: MANUAL };
 }
 
-export function tooManyKeys({ cluster, members }: View): Advice {
+export function tooManyKeys(view: View): Advice {
+    const { cluster, members } = view;
     const down = members.find((member) => !isHealthy(member));
     const deletion = ["snapshot save snapshot.db", "etcdctl -- del --prefix PREFIX", "reclaim"]
         .map((words) => cluster.command(words))
@@ -103,8 +105,8 @@ export function tooManyKeys({ cluster, members }: View): Advice {
     if (!down) {
         return {
             data: SAFE,
-            advice: `The last reclaim freed too little. A larger quota may need a larger storageSize.\nTo delete keys instead: ${deletion}\nIf keys were deleted since: ${cluster.command("reclaim")}`,
-            next: "pulumi config set quotaBackendBytes SIZE && pulumi up",
+            advice: `The last reclaim freed too little. This doubles the quota.\nTo delete keys instead: ${deletion}\nIf keys were deleted since: ${cluster.command("reclaim")}`,
+            next: raiseQuota(view),
             manual: MANUAL,
         };
     }

@@ -17,6 +17,7 @@ import { explainMember } from "./members";
 import { oldMemberDown, withOldVoters } from "./old-members";
 import { quorumOnOneNode } from "./placement";
 import { explainQuorum } from "./quorum";
+import { scaledToZero } from "./scaled-to-zero";
 import { abandoned, halfReplaced, pending, unseen } from "./unfinished";
 
 /** The Warning events of the cluster's objects, oldest first. */
@@ -71,6 +72,7 @@ export function risks(view: View, warnings: CoreV1Event[], now: Date): Finding[]
     const all: Found[] = [
         expiredElsewhere(view, now),
         staleLogins(view),
+        unappliedChange(view),
         ...jobs(view, warnings),
         overdueFinding(view, warnings, now),
         byQuorum(view, { serving: true, down: false, unknown: false }) && archiveFinding(view, now),
@@ -82,13 +84,12 @@ export function risks(view: View, warnings: CoreV1Event[], now: Date): Finding[]
 }
 
 function missingObjects(view: View): Found[] {
-    const { cluster, statefulSet, state, objects } = view;
+    const { cluster, statefulSet, state } = view;
     const recreate = {
         data: SAFE,
         next: "pulumi up --refresh",
         manual: "docs/troubleshooting.md, 'Interrupted or failed pulumi up'",
     };
-    const claims = objects.filter(({ kind }) => kind === "PersistentVolumeClaim").length;
     return [
         !statefulSet && {
             id: "statefulset-missing",
@@ -100,14 +101,7 @@ function missingObjects(view: View): Found[] {
             problem: `The ConfigMap ${cluster.names.clusterState} does not exist.`,
             ...recreate,
         },
-        statefulSet?.spec?.replicas === 0 && {
-            id: "scaled-to-zero",
-            problem: "The StatefulSet is scaled to 0.",
-            data: SAFE,
-            advice: `Scale back to the previous size. There are ${claims} PVCs.`,
-            next: cluster.kubectlCommand(`scale statefulset ${cluster.name} --replicas=${claims}`),
-            manual: "docs/operations.md, 'Scale'",
-        },
+        scaledToZero(view),
     ];
 }
 
@@ -130,6 +124,20 @@ function noLogin(view: View): Finding | undefined {
               next: cluster.command("etcdctl -- member list"),
               manual: "docs/troubleshooting.md, 'Slow disks and networks'",
           };
+}
+
+/** `pulumi up --target` and kubectl change the template without a rollout. Pulumi sees an edit by kubectl only in a refresh. */
+function unappliedChange({ pendingChange }: View): Found {
+    return (
+        pendingChange && {
+            id: "change-pending",
+            problem: `A change to the StatefulSet has not reached ${pendingChange.members.join(", ")}, and no rollout is running: ${printable(pendingChange.fields.join(", "))}.`,
+            data: SAFE,
+            advice: "If pulumi up is running, wait for it. Otherwise this starts the rollout. Any pod that is recreated before then gets the change without the rollout's checks.",
+            next: "pulumi up --refresh",
+            manual: "docs/operations.md, 'Rolling changes'",
+        }
+    );
 }
 
 /** Only the rollout Job applies `clients`, and a recovery by this command does not run it. */

@@ -10,7 +10,7 @@ import {
     findRequest,
     type Request,
 } from "../recovery/request";
-import { quoted } from "../support/output";
+import { printable, quoted } from "../support/output";
 import type { Advice, Found } from "./finding";
 
 export const unseen = (view: View): Found =>
@@ -23,10 +23,10 @@ export const unseen = (view: View): Found =>
         manual: "docs/troubleshooting.md, 'Cannot see the members'",
     };
 
-/** The command that made the request, which continues it. The name of a file is not recorded. */
-export function resumingCommand({ cluster }: View, { purpose, backup, replays }: Request): string {
+/** The command that made the request, which continues it. Earlier versions did not record the path of a file. */
+export function resumingCommand({ cluster }: View, { purpose, backup, replays, file = "FILE" }: Request): string {
     if (backup === undefined) {
-        return cluster.command(purpose.startsWith("restore") ? "restore FILE" : "recover");
+        return cluster.command(purpose.startsWith("restore") ? `restore ${quoted(printable(file))}` : "recover");
     }
     return cluster.command(replays ? `restore --to ${quoted(backup)}` : `restore ${quoted(`backup:${backup}`)}`);
 }

@@ -1,16 +1,24 @@
 /** The advice for a pod that no node takes. The doctor cannot read Nodes, so it goes by the scheduler's message. */
 import { memberReason, type Member, type View } from "../cluster/view";
+import { quoted } from "../support/output";
 import type { Advice } from "./finding";
 
 const CORDON = /node\(s\) were unschedulable/;
 const VOLUME = /persistent ?volume|pvc|volume (node affinity|zone)|VolumeBinding/i;
 
+const LIST_CORDONED = "get nodes --field-selector=spec.unschedulable=true";
+
+/** The node for which the volume was provisioned. A volume that is not local may have moved since. */
+const selectedNode = ({ claim }: Member): string | undefined =>
+    claim?.metadata?.annotations?.["volume.kubernetes.io/selected-node"];
+
 /** Such a PVC ties the pod to no node, so another new one would change nothing. */
-const hasUnusedClaim = ({ claim }: Member): boolean =>
-    claim !== undefined &&
-    !claim.spec?.volumeName &&
-    !claim.metadata?.deletionTimestamp &&
-    !claim.metadata?.annotations?.["volume.kubernetes.io/selected-node"];
+function hasUnusedClaim(member: Member): boolean {
+    const { claim } = member;
+    return (
+        claim !== undefined && !claim.spec?.volumeName && !claim.metadata?.deletionTimestamp && !selectedNode(member)
+    );
+}
 
 /** `replacement` deletes the volume, so it comes first only if the volume is the obstacle. */
 export function adviseOnScheduling({ cluster }: View, member: Member, replacement: Advice): Advice {
@@ -23,13 +31,21 @@ export function adviseOnScheduling({ cluster }: View, member: Member, replacemen
         next: cluster.kubectlCommand(words),
     });
     if (CORDON.test(text)) {
-        return instead(
-            "A node is cordoned: kubectl get nodes shows it as SchedulingDisabled. Uncordon it once its maintenance is over.",
-            "uncordon NODE",
-        );
+        const node = selectedNode(member);
+        const advice =
+            "A node is cordoned. Uncordon it once its maintenance is over, or ask an administrator if you have no permissions on nodes.";
+        return node
+            ? instead(
+                  `${advice}\nThe volume was created on ${quoted(node)}. If that node is not the cordoned one, see: ${cluster.kubectlCommand(LIST_CORDONED)}`,
+                  `uncordon ${quoted(node)}`,
+              )
+            : instead(`${advice} The PVC does not name its node, so this lists the cordoned ones.`, LIST_CORDONED);
     }
     if (!VOLUME.test(text)) {
-        return instead("Add a node that fits, or remove the obstacle that the scheduler names.", "describe nodes");
+        return instead(
+            "Add a node that fits, or remove the obstacle that the scheduler names. Ask an administrator if you have no permissions on nodes.",
+            "describe nodes",
+        );
     }
     return hasUnusedClaim(member)
         ? instead(

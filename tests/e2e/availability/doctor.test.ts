@@ -71,7 +71,7 @@ describe("etcd-cluster doctor on three nodes repairs", function () {
         assert.equal((await cli(stack, `recover --yes --replace ${ordinalOf(survivor)}`)).status, 2);
         assert.equal((await cli(stack, `recover --yes --replace ${ordinalOf(lost[0]!)}`)).status, 4);
         const { advice, next } = await diagnosed(stack, "member-unschedulable");
-        assert.match(next, /uncordon NODE$/);
+        assert.match(next, new RegExp(`uncordon ${lost[1]!.node}$`));
         await cliOk(stack, `${/gone for good.*(member replace \d)/.exec(advice!)![1]} --yes`);
         await view.complete(3);
     });

@@ -151,9 +151,14 @@ describe("etcd-cluster", () => {
     });
 
     it("repairs a StatefulSet that was scaled to zero", async () => {
+        await stack.configure({ replicas: 1 });
+        await stack.upped();
         await stack.kubectl("scale", "statefulset", stack.name, "--replicas=0");
         await stack.kubectl("wait", "--for=delete", "pod", "--selector=app=etcd", "--timeout=5m");
+        assert.match((await diagnosed(stack, "scaled-to-zero")).next, /--replicas=1$/);
         await repaired(stack, "scaled-to-zero");
+        await stack.configure({ replicas: 3 });
+        await stack.upped();
     });
 
     it("restores a snapshot file after all volumes were lost", async () => {

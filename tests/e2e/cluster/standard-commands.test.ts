@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import * as fs from "fs";
 
+import { cliOk, diagnosed, repaired } from "../../support/e2e/cli";
 import { EtcdView } from "../../support/e2e/etcd";
 import { kubectlWith } from "../../support/e2e/kubectl";
 import { changed, EtcdStack, type Outcome } from "../../support/e2e/stack";
@@ -48,10 +49,21 @@ describe("everyday commands", () => {
             const pods = await podsOf(stack);
             await stack.kubectl("rollout", "restart", `statefulset/${stack.name}`);
             await stack.kubectl("set", "env", `statefulset/${stack.name}`, "-c", "etcd", "STAKATER_KEYS_SECRET=1");
+            assert.match(await cliOk(stack, "doctor"), /is healthy/);
             assert.match((await stack.upped()).text, /kubectl rollout restart .* has no effect.*restartTrigger/);
             await stack.configureAll({ clients: { orders: { admin: true } } });
             await stack.upped("--refresh");
             assert.equal(await podsOf(stack), pods);
+        }),
+    );
+
+    it(
+        "a change that pulumi up --target has left pending is named by the doctor, whose command applies it",
+        onCluster(async (stack) => {
+            await stack.configure({ etcdFlags: { "log-level": "warn" } });
+            await stack.upped("--target", STATEFUL_SET);
+            assert.match((await diagnosed(stack, "change-pending")).problem, /ETCD_LOG_LEVEL/);
+            await repaired(stack, "change-pending");
         }),
     );
 

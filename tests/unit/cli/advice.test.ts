@@ -244,9 +244,17 @@ describe("a member that stays down", () => {
 
         it("keeps its volume if a node is cordoned, or all are full", () => {
             const { advice, next } = unschedulable(`1 node(s) were unschedulable, ${VOLUME}`);
-            assert.match(next, /^kubectl .* uncordon NODE$/);
+            assert.match(next, /^kubectl .* get nodes --field-selector=spec.unschedulable=true$/);
             assert.match(advice!, /gone for good.*member replace 2/);
             assert.match(unschedulable("3 Insufficient cpu").next, /describe nodes$/);
+        });
+
+        it("names the cordoned node if the PVC records it", () => {
+            const annotations = { "volume.kubernetes.io/selected-node": "worker-2" };
+            const claim = { metadata: { annotations }, spec: { volumeName: "pv" } };
+            const { advice, next } = unschedulable(`1 node(s) were unschedulable, ${VOLUME}`, claim);
+            assert.match(next, /^kubectl .* uncordon worker-2$/);
+            assert.match(advice!, /administrator[^]*get nodes --field-selector/);
         });
 
         it("is not replaced again while its new PVC has no volume", () => {
@@ -256,7 +264,7 @@ describe("a member that stays down", () => {
             ]) {
                 const { advice, next } = unschedulable(message, { metadata: { name: "new" } });
                 assert.doesNotMatch(`${advice} ${next}`, /replace/);
-                assert.match(next, /uncordon NODE$|describe pvc new$/);
+                assert.match(next, /spec.unschedulable=true$|describe pvc new$/);
             }
         });
     });
@@ -295,7 +303,7 @@ describe("the doctor", () => {
     it("does not advise reclaim again within an hour after it has freed too little", () => {
         const after = (time: number) =>
             first({ ...withFaults(3, ["nearlyFull"]), state: { reclaimed: `${time} 1600000000` } }).next;
-        assert.match(after(900), /quotaBackendBytes SIZE/);
+        assert.match(after(900), /quotaBackendBytes 3815Mi/);
         assert.match(after(-3000), /^etcd-cluster reclaim/);
     });
 
@@ -318,6 +326,39 @@ describe("an interrupted restore", () => {
         assert.ok(resumable(reading, "restore archive:p1", {}));
     });
 
+    function killedAfterRestoring(purpose: string, members = [0, 1, 2].map((n) => member(n))): View {
+        const reading = supported(members, { state: { recovered: REQUEST.request } });
+        having("ConfigMap", "db-recovery-command", { data: { ...REQUEST, purpose, "valid-for": "7" } })(reading);
+        return reading;
+    }
+
+    it("is continued after it has replaced the data, if its source always means the same data", () => {
+        for (const source of ["backup:b1", "backup:2026-11-27T03:00:00Z", "archive:p1", "archive:1234", "0a1b2c"]) {
+            const reading = killedAfterRestoring(`restore ${source}`);
+            assert.ok(resumable(reading, `restore ${source}`, {}), source);
+            assert.equal(resumable(reading, "restore backup:another", {}), undefined);
+            reading.members[0]!.report!.time = 86_400;
+            assert.equal(resumable(reading, `restore ${source}`, {}), undefined);
+        }
+    });
+
+    it("is continued by a source that moves on only until the members have rejoined", () => {
+        for (const purpose of ["backup:latest", "archive:latest", "archive:10m"].map((each) => `restore ${each}`)) {
+            assert.equal(resumable(killedAfterRestoring(purpose), purpose, {}), undefined);
+            const rejoining = killedAfterRestoring(purpose, [member(0), reporting("starting", 1)]);
+            rejoining.membership!.members.pop();
+            assert.ok(resumable(rejoining, purpose, {}), purpose);
+        }
+    });
+
+    it("is continued while the restored member starts, but not once that data is lost too", () => {
+        const purpose = "restore backup:b1";
+        const starting = reporting("starting", 0);
+        starting.report!.generation = REQUEST.request;
+        assert.ok(resumable(killedAfterRestoring(purpose, [starting]), purpose, {}));
+        assert.equal(resumable(killedAfterRestoring(purpose, [KINDS["down, empty"](0)]), purpose, {}), undefined);
+    });
+
     it("is cleaned up only by the same command, and only soon afterwards", () => {
         const reading = interrupted({ recovered: REQUEST.request });
         assert.ok(awaitsCleanup(reading, REQUEST.purpose));
@@ -335,4 +376,74 @@ describe("the size that reclaim has recorded", () => {
         assert.match(next("c1"), /quotaBackendBytes/);
         assert.match(next("c2"), /^etcd-cluster reclaim/);
     });
+});
+
+describe("the value in the advice for a setting", () => {
+    function next(code: string, change: (reading: View) => unknown = () => {}): string {
+        const reading = beside(reporting(code, 2));
+        const { spec } = reading.statefulSet!;
+        spec!.volumeClaimTemplates = [{ spec: { resources: { requests: { storage: "5Gi" } } } }];
+        Object.assign(spec!.template.spec!.containers[0]!, {
+            image: "etcd:v3.7.5",
+            resources: { limits: { memory: "4Gi" } },
+        });
+        change(reading);
+        return first(reading).next;
+    }
+
+    it("is twice the size of a full volume, also after a resize", () => {
+        assert.equal(next("crash-disk"), "pulumi config set storageSize 10Gi && pulumi up");
+        const resize = ({ statefulSet }: View) =>
+            (statefulSet!.metadata = { annotations: { "etcd-cluster/storage-size": "8Gi" } });
+        assert.match(next("wait-volume-full", resize), /storageSize 16Gi /);
+    });
+
+    it("is twice the memory limit", () => assert.match(next("crash-memory"), /limits.memory 8Gi /));
+
+    it("is a quota together with the volume that it needs", () =>
+        assert.equal(
+            next("starting", (reading) => CLUSTER_FAULTS.liveKeys(Object.assign(reading, { members: [member(0)] }))),
+            "pulumi config set storageSize 8142Mi && pulumi config set quotaBackendBytes 3815Mi && pulumi up",
+        ));
+
+    it("is the version that the other members run", () => assert.match(next("crash-version"), /version 3.6.16 /));
+
+    it("is a new confirmation", () => assert.match(next("held-rolled-back"), /acceptVolumes \d{8}T\d{6}Z /));
+
+    it("is the member with the newest data", () =>
+        assert.match(
+            next("wait-recovery-without-data", ({ members }) => members[1]!.report!.metrics!.raftIndex++),
+            /recoverFrom 1 /,
+        ));
+
+    it("is the file of a pending restore", () => {
+        const data = { request: "0 n snapshot.db", purpose: "restore 0a1b", file: "/my files/s.db", "valid-for": "7" };
+        const pending = having("ConfigMap", "db-recovery-command", { data });
+        assert.match(next("starting", pending), /^etcd-cluster restore '\/my files\/s.db' /);
+    });
+});
+
+describe("a StatefulSet that was scaled to 0", () => {
+    function next(message: string, claimAges = [60, 60, 60]): string {
+        const terminated = { exitCode: 0, message, finishedAt: ago(30) };
+        const rollout = {
+            kind: "Pod",
+            metadata: { labels: { "job-name": "db-rollout" } },
+            status: { containerStatuses: [{ name: "rollout", state: { terminated } }] },
+        };
+        const claims = claimAges.map((minutes, n) => ({
+            kind: "PersistentVolumeClaim",
+            metadata: { name: `datadir-db-${n}`, creationTimestamp: ago(minutes) },
+        }));
+        return first(supported([], { objects: [rollout, ...claims] })).next;
+    }
+
+    it("returns to the size of the last rollout, although a scale-down has kept the PVCs", () =>
+        assert.match(next("all 1 members run revision db-1a\n"), /scale statefulset db --replicas=1$/));
+
+    it("includes the members that kubectl has added since", () =>
+        assert.match(next("all 1 members run revision db-1a\n", [60, 5, 5]), /--replicas=3$/));
+
+    it("returns to the stack's size if no rollout has reported one", () =>
+        assert.equal(next("the client users are up to date"), "pulumi up --refresh"));
 });

@@ -1,0 +1,65 @@
+/** A change to the StatefulSet's pod template that some members do not have. */
+import { isDeepStrictEqual } from "util";
+
+import type { V1Container, V1ControllerRevision, V1PodTemplateSpec } from "@kubernetes/client-node";
+
+import { STAMP } from "../../components/etcd-cluster/names";
+import type { View } from "./view";
+
+export interface PendingChange {
+    members: string[];
+    /** The names of the variables, annotations and fields that differ. Their values may be secret. */
+    fields: string[];
+}
+
+/** What `kubectl rollout` and Reloader leave in a template. No rollout restarts a member for these. Must match scripts/job/pods.sh. */
+const IGNORED_ANNOTATIONS = ["kubectl.kubernetes.io/restartedAt", "reloader.stakater.com/last-reloaded-from", STAMP];
+const IGNORED_VARIABLE = /^STAKATER_/;
+
+/** Compares revisions, because admission webhooks change the pods themselves. A revision that cannot be read shows no change. */
+export async function readPendingChange({ cluster, statefulSet, members }: View): Promise<PendingChange | undefined> {
+    const newest = statefulSet?.status?.updateRevision;
+    const staying = members.filter(({ pod }) => pod && !pod.metadata?.deletionTimestamp);
+    const revisions = staying.map(({ pod }) => pod!.metadata?.labels?.["controller-revision-hash"] ?? newest);
+    if (newest === undefined || revisions.every((revision) => revision === newest)) {
+        return undefined;
+    }
+    const readTemplate = async (name: string): Promise<V1PodTemplateSpec | undefined> => {
+        const revision = await cluster.get<V1ControllerRevision>("controllerrevision", name).catch(() => undefined);
+        return (revision?.data as { spec?: { template?: V1PodTemplateSpec } } | undefined)?.spec?.template;
+    };
+    const names = [...new Set([newest, ...(revisions as string[])])];
+    const templates = await Promise.all(names.map(readTemplate));
+    const differences = revisions.map((name) => differingFields(templates[names.indexOf(name!)], templates[0]));
+    const outdated = staying.filter((_, index) => differences[index]!.length > 0).map(({ name }) => name);
+    return outdated.length > 0 ? { members: outdated, fields: [...new Set(differences.flat())] } : undefined;
+}
+
+function differingFields(old?: V1PodTemplateSpec, desired?: V1PodTemplateSpec): string[] {
+    if (!old || !desired) {
+        return [];
+    }
+    const before = fieldsOf(old);
+    const after = fieldsOf(desired);
+    const valuesOf = (fields: Field[], name: string): Field[] => fields.filter(([each]) => each === name);
+    return [...new Set([...after, ...before].map(([name]) => name))].filter(
+        (name) => !isDeepStrictEqual(valuesOf(before, name), valuesOf(after, name)),
+    );
+}
+
+/** Several containers may have a field of the same name. */
+type Field = [name: string, value: unknown];
+
+function fieldsOf({ metadata, spec }: V1PodTemplateSpec): Field[] {
+    const { containers = [], initContainers = [], ...pod } = spec ?? {};
+    const fieldsOfContainer = ({ env = [], ...container }: V1Container): Field[] => [
+        ...env.filter(({ name }) => !IGNORED_VARIABLE.test(name)).map((variable): Field => [variable.name, variable]),
+        ...Object.entries(container),
+    ];
+    return [
+        ...[...containers, ...initContainers].flatMap(fieldsOfContainer),
+        ...Object.entries(pod),
+        ...Object.entries(metadata?.annotations ?? {}).filter(([name]) => !IGNORED_ANNOTATIONS.includes(name)),
+        ["labels", metadata?.labels],
+    ];
+}

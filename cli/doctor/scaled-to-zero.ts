@@ -1,0 +1,45 @@
+/** The finding about a StatefulSet without replicas. */
+import type { V1Pod } from "@kubernetes/client-node";
+
+import { ordinalsOf, PVC_TEMPLATE } from "../../components/etcd-cluster/names";
+import { findObject, type View } from "../cluster/view";
+import { SAFE, type Found } from "./finding";
+
+export function scaledToZero(view: View): Found {
+    const { cluster, statefulSet } = view;
+    if (statefulSet?.spec?.replicas !== 0) {
+        return undefined;
+    }
+    const size = previousSize(view);
+    return {
+        id: "scaled-to-zero",
+        problem: "The StatefulSet is scaled to 0.",
+        data: SAFE,
+        advice: `This returns to ${size ? "the last known size" : "the stack's replicas"}. If you had set another size with kubectl, scale to that instead.`,
+        next: size
+            ? cluster.kubectlCommand(`scale statefulset ${cluster.name} --replicas=${size}`)
+            : "pulumi up --refresh",
+        manual: "docs/operations.md, 'Scale'",
+    };
+}
+
+/**
+ * Only the last rollout's result records the size; see `finish` in scripts/rollout/rollout.sh. The number of PVCs does not, because a
+ * scale-down keeps them. But a PVC that is newer than that rollout shows a scale-up with kubectl.
+ */
+function previousSize(view: View): number | undefined {
+    const { name, names } = view.cluster;
+    const result = (view.objects as V1Pod[])
+        .filter(({ kind, metadata }) => kind === "Pod" && metadata?.labels?.["job-name"] === names.rollout)
+        .map(({ status }) => status?.containerStatuses?.find((each) => each.name === "rollout")?.state?.terminated)
+        .find((ended) => ended?.exitCode === 0);
+    const size = /all (\d) members run revision/.exec(result?.message ?? "")?.[1];
+    if (size === undefined) {
+        return undefined;
+    }
+    const added = ordinalsOf().filter((ordinal) => {
+        const claim = findObject(view, "PersistentVolumeClaim", `${PVC_TEMPLATE}-${name}-${ordinal}`);
+        return new Date(claim?.metadata?.creationTimestamp ?? 0) > new Date(result!.finishedAt!);
+    });
+    return Math.max(Number(size), ...added.map((ordinal) => ordinal + 1));
+}

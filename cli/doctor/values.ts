@@ -1,0 +1,59 @@
+/** The values in the doctor's commands, so that they can be pasted. A word in capitals remains if the cluster does not show the value. */
+import type { V1Container } from "@kubernetes/client-node";
+
+import { formatStamp } from "../../archiver/catalogue/names";
+import { canonicalSize, parseQuantity } from "../../components/etcd-cluster/config/quantity";
+import { CONTAINER, STORAGE_SIZE } from "../../components/etcd-cluster/names";
+import { formatMi, memoryFor, volumeSizeFor } from "../../components/etcd-cluster/storage/database-quota";
+import { clusterTime, quotaBytes, type View } from "../cluster/view";
+import { findSurvivors } from "./quorum";
+
+const MEBI = 2 ** 20;
+
+const asSize = (bytes: number): string => (bytes > 0 ? canonicalSize(formatMi(bytes, Math.ceil)) : "SIZE");
+
+const etcdContainer = ({ statefulSet }: View): V1Container | undefined =>
+    statefulSet?.spec?.template.spec?.containers.find(({ name }) => name === CONTAINER);
+
+/** The PVC template keeps its first size, and a PVC may have been expanded by hand. 0 if nothing shows a size. */
+function volumeBytes({ statefulSet, members }: View): number {
+    const claims = [statefulSet?.spec?.volumeClaimTemplates?.[0], ...members.map(({ claim }) => claim)];
+    const sizes = claims.map((claim) => claim?.spec?.resources?.requests?.storage);
+    const all = [statefulSet?.metadata?.annotations?.[STORAGE_SIZE], ...sizes];
+    return Math.max(...all.map((size) => parseQuantity(size ?? "") ?? 0));
+}
+
+export function raiseStorageSize(view: View): string {
+    const current = volumeBytes(view);
+    const size = asSize(current && Math.max(2 * current, volumeSizeFor(quotaBytes(view) ?? 0)));
+    return `pulumi config set storageSize ${size} && pulumi up`;
+}
+
+export function raiseMemoryLimit(view: View): string {
+    const current = parseQuantity(etcdContainer(view)?.resources?.limits?.memory ?? "") ?? 0;
+    const size = asSize(current && Math.max(2 * current, memoryFor(quotaBytes(view) ?? 0)));
+    return `pulumi config set --path resources.limits.memory ${size} && pulumi up`;
+}
+
+/** It also raises `storageSize`, if the volumes are too small for the new quota. */
+export function raiseQuota(view: View): string {
+    const quota = Math.ceil((2 * (quotaBytes(view) ?? 0)) / MEBI) * MEBI;
+    const needed = volumeSizeFor(quota);
+    const resize = needed > volumeBytes(view) ? `pulumi config set storageSize ${asSize(needed)} && ` : "";
+    return `${resize}pulumi config set quotaBackendBytes ${asSize(quota)} && pulumi up`;
+}
+
+/** Returns to the version of the members that the change has not reached. */
+export function revertVersion(view: View): string {
+    const image = etcdContainer(view)?.image ?? "";
+    const versions = view.members.map(({ report }) => report?.metrics?.version ?? "");
+    const previous = versions.find((version) => /^\d+\.\d+\.\d+$/.test(version) && !image.includes(version));
+    return `pulumi config set version ${previous ?? "VERSION"} && pulumi up`;
+}
+
+/** The time is a value that was not used before. */
+export const acceptVolumes = (view: View): string =>
+    `pulumi config set acceptVolumes ${formatStamp(1000 * (clusterTime(view) ?? Date.now() / 1000))} && pulumi up`;
+
+export const recoverFromNewest = (view: View): string =>
+    `pulumi config set recoverFrom ${findSurvivors(view)[0]?.ordinal ?? "ORDINAL"} && pulumi up`;
