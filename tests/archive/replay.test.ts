@@ -5,13 +5,11 @@ import * as fs from "fs";
 
 import fc from "fast-check";
 
-import { ETCD, OTHER_ETCDS } from "../../tools/toolchain/pins";
 import { Site } from "../support/archive/archiver";
-import type { Members } from "../support/archive/members";
+import { VERSIONS, type Members } from "../support/archive/members";
 import { sleep, waitFor } from "../support/shell/wait";
 
 const SEEDS = (process.env.ARCHIVE_SEEDS ?? "1,2").split(",").map(Number);
-const VERSIONS = [undefined, ...Object.keys(OTHER_ETCDS).filter((version) => !version.startsWith("3.4."))];
 const STEPS = 400;
 const TARGETS = 4;
 /** The TTL of each. Their IDs need all 64 bits. */
@@ -76,7 +74,7 @@ const ignoreRefusal = (error: Error) =>
 describe("a replay gives the keys, revisions, leases and hash that etcd had", () => {
     for (const version of VERSIONS) {
         for (const seed of SEEDS) {
-            it(`on etcd ${version ?? ETCD} with seed ${seed}`, () =>
+            it(`on etcd ${version} with seed ${seed}`, () =>
                 Site.with({ version }, async (site) => {
                     const { members } = site;
                     const archiver = site.archiver({ VERIFY_SECONDS: "5" });

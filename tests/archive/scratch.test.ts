@@ -6,8 +6,7 @@ import * as path from "path";
 import type { Connection } from "../../archiver/etcd/connection";
 import { Leases } from "../../archiver/replay/leases";
 import { withScratch } from "../../archiver/replay/scratch";
-import { OTHER_ETCDS } from "../../tools/toolchain/pins";
-import { Members } from "../support/archive/members";
+import { Members, VERSIONS } from "../support/archive/members";
 import { sleep } from "../support/shell/wait";
 
 const MEGABYTES = 700;
@@ -21,7 +20,7 @@ function memoryOf(directory: string): number {
     return Number(/RssAnon:\s*(\d+)/.exec(read(pid, "status"))![1]) / 1000;
 }
 
-async function withEtcd(version: string | undefined, work: (etcd: Connection, directory: string) => Promise<void>) {
+async function withEtcd(version: string, work: (etcd: Connection, directory: string) => Promise<void>) {
     const members = await Members.start({ version });
     const directory = fs.mkdtempSync(path.join(members.directory, "scratch-"));
     const { PATH } = process.env;
@@ -34,8 +33,8 @@ async function withEtcd(version: string | undefined, work: (etcd: Connection, di
     }
 }
 
-for (const version of [undefined, ...Object.keys(OTHER_ETCDS).filter((each) => !each.startsWith("3.4."))]) {
-    describe(`the temporary etcd ${version ?? "3.6"}`, () => {
+for (const version of VERSIONS) {
+    describe(`the temporary etcd ${version}`, () => {
         it(`does not keep ${MEGABYTES} MB of overwrites in memory`, () =>
             withEtcd(version, async (etcd, directory) => {
                 const success = [{ put: { key: Buffer.from("a"), value: Buffer.alloc(1e6) } }];

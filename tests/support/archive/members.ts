@@ -8,14 +8,25 @@ import * as path from "path";
 import { Connection } from "../../../archiver/etcd/connection";
 import { must } from "../../../tools/support/run";
 import { find } from "../../../tools/toolchain/packages";
+import { ETCD, OTHER_ETCDS } from "../../../tools/toolchain/pins";
 import { call, login } from "../shell/client";
 import { sandboxRoot } from "../../../tools/test-runner/sandbox";
 import { waitFor } from "../shell/wait";
 
 export interface Options {
     count?: number;
-    /** Another etcd version than the default. */
+    /** One of `VERSIONS`. */
     version?: string;
+    flags?: string[];
+}
+
+/** One patch of each minor version that the archiver and a migration support, oldest first. */
+export const VERSIONS: string[] = [ETCD, ...Object.keys(OTHER_ETCDS)].filter((each) => !each.startsWith("3.4.")).sort();
+
+export interface Origin {
+    snapshot: string;
+    password: string;
+    /** For `etcdutl snapshot restore`. */
     flags?: string[];
 }
 
@@ -49,8 +60,9 @@ export class Members {
         this.ordinals.forEach((ordinal) => publish(this.host(ordinal), this.addresses[ordinal]!));
         fs.mkdirSync(this.bin);
         execFileSync("busybox", ["--install", "-s", this.bin]);
+        const { version = ETCD } = options;
         for (const tool of ["etcd", "etcdctl", "etcdutl"]) {
-            fs.symlinkSync(find(options.version ? `${tool}-${options.version}` : tool)!, path.join(this.bin, tool));
+            fs.symlinkSync(find(version === ETCD ? tool : `${tool}-${version}`)!, path.join(this.bin, tool));
         }
         fs.symlinkSync(find("rclone")!, path.join(this.bin, "rclone"));
         fs.symlinkSync(process.execPath, path.join(this.bin, "node"));
@@ -59,13 +71,35 @@ export class Members {
     }
 
     /** Starts an empty cluster, or one from a snapshot file. */
-    static async start(options: Options = {}, from?: { snapshot: string; password: string }): Promise<Members> {
+    static async start(options: Options = {}, from?: Origin): Promise<Members> {
         const members = new Members(options);
         if (from) {
             fs.writeFileSync(members.passwordFile, from.password);
         }
-        await members.bootstrap(from?.snapshot);
+        await members.bootstrap(from?.snapshot, ...(from?.flags ?? []));
         return members;
+    }
+
+    /** Runs `work` on a new cluster, with a connection of the product's own client. */
+    static async with<T>(
+        options: Options & { from?: Origin },
+        work: (members: Members, etcd: Connection) => Promise<T>,
+    ): Promise<T> {
+        const members = await Members.start(options, options.from);
+        let etcd: Connection | undefined;
+        try {
+            etcd = await members.connect();
+            return await work(members, etcd);
+        } finally {
+            etcd?.close();
+            await members.remove();
+        }
+    }
+
+    /** Connects as root. */
+    connect(ordinal?: number): Promise<Connection> {
+        const url = this.url(ordinal);
+        return Connection.open(url, () => login(url, this.password));
     }
 
     get password(): string {
@@ -160,7 +194,7 @@ export class Members {
 
     /** Writes that many revisions as fast as the members can. */
     async flood(count: number, valueOf = () => Buffer.from("x")): Promise<void> {
-        const etcd = await Connection.open(this.url(), () => login(this.url(), this.password));
+        const etcd = await this.connect();
         const writing = [...Array(64)].map(async () => {
             while (count-- > 0) {
                 const put = { key: Buffer.from(`flood/${count % 1000}`), value: valueOf() };
