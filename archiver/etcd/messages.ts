@@ -10,8 +10,11 @@ message Event { bool isDelete = 1; KeyValue kv = 2; }
 message StoredPut { bytes kv = 2; }
 message StoredLease { int64 id = 1; int64 ttl = 2; }
 
-message RangeRequest { bytes key = 1; bytes rangeEnd = 2; int64 limit = 3; int64 revision = 4; bool keysOnly = 8; }
-message RangeResponse { Header header = 1; repeated KeyValue kvs = 2; bool more = 3; }
+message RangeRequest {
+    bytes key = 1; bytes rangeEnd = 2; int64 limit = 3; int64 revision = 4;
+    int32 sortTarget = 6; bool keysOnly = 8; bool countOnly = 9;
+}
+message RangeResponse { Header header = 1; repeated KeyValue kvs = 2; bool more = 3; int64 count = 4; }
 message Put { bytes key = 1; bytes value = 2; int64 lease = 3; }
 message Delete { bytes key = 1; bytes rangeEnd = 2; }
 message Operation { oneof request { RangeRequest range = 1; Put put = 2; Delete remove = 3; TxnRequest txn = 4; } }
@@ -74,7 +77,7 @@ export interface Event {
 }
 
 export interface Responses {
-    "KV/Range": { header: Header; kvs: KeyValue[]; more: boolean };
+    "KV/Range": { header: Header; kvs: KeyValue[]; more: boolean; count: string };
     "KV/Txn": {
         header: Header;
         succeeded: boolean;

@@ -12,19 +12,37 @@ export interface Differences {
     deletedOnNew: KeyValue[];
 }
 
-const PAGE = 10_000;
+const PAGE = { minKeys: 16, maxKeys: 10_000, bytes: 32 << 20 };
 const PAGE_MS = 120_000;
+const SORT_BY_VALUE = 4;
 const NAMED = 10;
 
 export const hasNoLease = ({ lease }: KeyValue): boolean => lease === "0";
 
+/** Lists all keys in order, with their revisions and leases, but without their values. */
 export async function* listKeys(etcd: Connection): AsyncGenerator<KeyValue, undefined> {
+    const limit = await fetchPageSize(etcd);
     for (let key: Buffer | undefined = NUL; key;) {
-        const request: object = { key, rangeEnd: NUL, limit: PAGE, keysOnly: true };
-        const { kvs, more } = await etcd.call("KV/Range", request, PAGE_MS);
-        yield* kvs;
+        const request: object = { key, rangeEnd: NUL, keysOnly: true };
+        const { kvs, more } = await etcd.call("KV/Range", { ...request, limit }, PAGE_MS);
         key = more ? Buffer.concat([kvs.at(-1)!.key, NUL]) : undefined;
+        // etcd 3.7 answers keysOnly from its index, which has no leases, unless it must sort by value. A limit would then apply
+        // to the sorted keys, so the first request only finds the end of the page.
+        const page = await etcd.call(
+            "KV/Range",
+            { ...request, rangeEnd: key ?? NUL, sortTarget: SORT_BY_VALUE },
+            PAGE_MS,
+        );
+        yield* page.kvs.sort((a, b) => Buffer.compare(a.key, b.key));
     }
+}
+
+/** A member loads all values of a page, although it sends none. So the page size follows the average size of a key's data. */
+async function fetchPageSize(etcd: Connection): Promise<number> {
+    const { count } = await etcd.call("KV/Range", { key: NUL, rangeEnd: NUL, countOnly: true }, PAGE_MS);
+    const { dbSize } = await etcd.call("Maintenance/Status");
+    const keys = Math.floor((PAGE.bytes * Number(count)) / Number(dbSize));
+    return Math.min(PAGE.maxKeys, Math.max(PAGE.minKeys, keys));
 }
 
 /** Both lists are sorted. `frozenAt` is the source's revision once its writes had stopped. */
@@ -64,15 +82,16 @@ export function describeKeys(title: string, keys: KeyValue[]): string[] {
 }
 
 const COMPARE_MOD_REVISION = 2;
-/** etcd allows 128 operations in a transaction, nested ones included. */
-const BATCH = 100;
+const IN_FLIGHT = 100;
 
-/** Spares a key that has been written since it was listed. */
+/** Spares a key that has been written since it was listed. A batch of keys could exceed etcd's limits for one request. */
 export async function deleteUnchanged(etcd: Connection, keys: KeyValue[]): Promise<void> {
-    for (let start = 0; start < keys.length; start += BATCH) {
-        const success = keys.slice(start, start + BATCH).map(({ key, modRevision }) => ({
-            txn: { compare: [{ target: COMPARE_MOD_REVISION, key, modRevision }], success: [{ remove: { key } }] },
-        }));
-        await etcd.call("KV/Txn", { success });
+    const remove = ({ key, modRevision }: KeyValue) =>
+        etcd.call("KV/Txn", {
+            compare: [{ target: COMPARE_MOD_REVISION, key, modRevision }],
+            success: [{ remove: { key } }],
+        });
+    for (let start = 0; start < keys.length; start += IN_FLIGHT) {
+        await Promise.all(keys.slice(start, start + IN_FLIGHT).map(remove));
     }
 }
