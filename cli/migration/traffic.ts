@@ -12,6 +12,8 @@ export interface Traffic {
 }
 
 const SAMPLE_SECONDS = 10;
+/** The gRPC methods that only applications call. RangeStream came with etcd 3.7. */
+const CLIENT_METHODS = "RangeStream|Put|Txn|DeleteRange|Compact|Lease\\w+|Lock|Unlock|Campaign|Proclaim|Leader|Resign";
 
 function sum(metrics: string, series: string): number {
     return [...metrics.matchAll(new RegExp(`^${series} (\\S+)$`, "gm"))].reduce(
@@ -28,7 +30,7 @@ export function trafficBetween(before: string, after: string): Traffic {
     // The chart's health check reads one key and lists the alarms. A sample may end between the two.
     const reads = received("Range") - received("Alarm");
     return {
-        requests: received("Put|Txn|DeleteRange|Compact|Lease\\w+|Lock|Campaign") + (reads > 1 ? reads : 0),
+        requests: received(CLIENT_METHODS) + (reads > 1 ? reads : 0),
         watches: sum(after, "etcd_debugging_mvcc_watcher_total"),
     };
 }
