@@ -8,6 +8,7 @@ const READS_COMMAND_REQUESTS = 4;
 const TAKES_THE_LOCK = 5;
 const EXPIRES_REQUESTS = 5;
 const KEEPS_VOLUMES = 6;
+const RESETS_PASSWORDS = 6;
 
 function scriptsVersion(view: View, pod?: V1PodSpec): number {
     const scripts = findObject(
@@ -29,6 +30,8 @@ function oldestMember(view: View): number {
 export const takesRequests = (view: View): boolean => oldestMember(view) >= READS_COMMAND_REQUESTS;
 
 export const expiresRequests = (view: View): boolean => oldestMember(view) >= EXPIRES_REQUESTS;
+
+export const resetsPasswords = (view: View): boolean => oldestMember(view) >= RESETS_PASSWORDS;
 
 export const keepsVolumes = (view: View): boolean =>
     scriptsVersion(view, view.statefulSet?.spec?.template.spec) >= KEEPS_VOLUMES;

@@ -5,7 +5,8 @@ import type { Code } from "../cluster/reason";
 import { findObject, desiredReplicas, type Member, type View } from "../cluster/view";
 import { wasNeverReady } from "./deadlines";
 import { SAFE, UNCHANGED, type Advice } from "./finding";
-import { keptPassword, otherCluster } from "./kept-volumes";
+import { otherCluster } from "./kept-volumes";
+import { wrongPassword } from "./root-password";
 import { adviseOnScheduling } from "./unschedulable";
 import { acceptVolumes, raiseMemoryLimit, raiseStorageSize, recoverFromNewest, revertVersion } from "./values";
 
@@ -102,18 +103,6 @@ function bootstrapWaiting(found: Case): Advice {
               manual,
           };
 }
-
-export const wrongPassword = (view: View): Advice => ({
-    data: SAFE,
-    advice: [
-        "Enter the password that etcd knows. With rootPasswordSecret, put it into that Secret's key previous instead.",
-        keptPassword(view),
-    ]
-        .filter(Boolean)
-        .join("\n"),
-    next: "pulumi config set --secret previousRootPassword && pulumi up",
-    manual: PASSWORD,
-});
 
 /** Replaces the advice to wait, once a state has outlasted its usual duration. Other advice only gains a repair. */
 export function whenOverdue(found: Case, usual: Advice, hasWarning: boolean): Advice {
@@ -335,7 +324,7 @@ export const LESSER: Record<Exclude<Code, keyof typeof CAUSES>, Rule> = {
     ],
     "unready-password-unusable": [
         "member-down",
-        inspect(PASSWORD, "Put a password of at most 72 bytes into the Secret.", SAFE),
+        setting("pulumi up", PASSWORD, "Correct the Secret or rootPasswordSecretKey first."),
     ],
     "unready-v2-user": ["member-down", inspect(V2, "Find out who created the user before you delete it.")],
     unschedulable: [

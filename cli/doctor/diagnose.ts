@@ -9,7 +9,6 @@ import { byQuorum, isHealthy, isUnseen } from "../cluster/evidence";
 import { findPodFailure, oldestFirst } from "../cluster/pods";
 import { hasAlarm, findObject, desiredReplicas, rolloutState, type View } from "../cluster/view";
 import { printable } from "../support/output";
-import { wrongPassword } from "./advice";
 import { dueCertificate, expiredElsewhere, expiredOnMembers } from "./certificates";
 import { alarms, quotaLow } from "./database";
 import { SAFE, type Finding, type Found } from "./finding";
@@ -17,6 +16,7 @@ import { explainMember } from "./members";
 import { oldMemberDown, withOldVoters } from "./old-members";
 import { quorumOnOneNode } from "./placement";
 import { explainQuorum } from "./quorum";
+import { wrongPassword } from "./root-password";
 import { scaledToZero } from "./scaled-to-zero";
 import { abandoned, halfReplaced, pending, unseen } from "./unfinished";
 

@@ -2,10 +2,14 @@
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 
 import { ordinalsOf, PVC_TEMPLATE, selectorOf } from "../../components/etcd-cluster/names";
-import { deletionArguments, keepCommand } from "../../components/etcd-cluster/recovery/kept-volumes";
+import {
+    confirmationCommand,
+    deletionArguments,
+    keepCommand,
+} from "../../components/etcd-cluster/recovery/kept-volumes";
 import { quorumSurvives } from "../cluster/evidence";
 import { keepsVolumes } from "../cluster/versions";
-import { findObject, type Member, type View } from "../cluster/view";
+import { findObject, memberReason, type Member, type View } from "../cluster/view";
 import { UNCHANGED, type Advice } from "./finding";
 
 const allPvcs = (view: View): V1PersistentVolumeClaim[] =>
@@ -25,6 +29,18 @@ export function otherCluster(view: View, member: Member): Advice {
     if (state?.formed) {
         const advice = "This stack has had other data. The pod's status says whether this volume can be kept too.";
         return { ...common, advice, next: cluster.kubectlCommand(`logs ${member.name} -c etcd --tail=1`) };
+    }
+    const { confirm = "", missing = "" } = memberReason(member).fields ?? {};
+    if (/^[0-9a-f,-]+$/.test(confirm)) {
+        return {
+            ...common,
+            advice: "The next step keeps the data of the latest recovery, by the nodes' clocks. The other volumes are then replaced.",
+            next: confirmationCommand(confirm),
+        };
+    }
+    if (/^\d$/.test(missing)) {
+        const advice = `No member starts before ${cluster.name}-${missing} has reported what its volume holds.`;
+        return { ...common, advice, next: cluster.kubectlCommand(`describe pod ${cluster.name}-${missing}`) };
     }
     const pvcs = allPvcs(view);
     // The command sees only PVCs with the cluster's labels, which one that was created in advance may lack.

@@ -97,6 +97,6 @@ describe("the root password", () => {
                 .with({ PASSWORD_KEY: "root" })
                 .run("auth_anonymous_read() { echo refused; }; etcd_ctl() { :; }; auth_verify");
         assert.equal(verify("root").status, 0);
-        assert.match(verify("password").said, /NOT READY: the Secret .* has no key 'root'/);
+        assert.match(verify("password").said, /NOT READY: the Secret .* in the key 'root'. Its keys are: password\./);
     });
 });

@@ -130,7 +130,7 @@ describe("preparing a backup for a restore", () => {
             /^restore: .*failed to start: panic: bad page/,
         ],
         ["the alarms cannot be read", "alarms() { echo denied; }", /^restore: .*within 300 s: denied/],
-        ["etcd refuses the password", "change_password() { echo refused; }", /^login: .*: refused\. .*72 bytes/],
+        ["etcd refuses the password", "change_password() { echo refused; }", /^login: .*: refused/],
         ["etcd does not say whether it has deleted root", "anonymous() { no timeout; }", /^login: .*: timeout/],
     ] as const) {
         it(`tells place.sh when ${what}`, () => assert.match(failure(code)!, why));

@@ -1,5 +1,6 @@
-// Who may take over another stack's volume, how its root password is replaced, and what the rollout reports meanwhile.
+// Who may take over another stack's volume, and what the rollout reports meanwhile.
 import assert from "node:assert/strict";
+import { createHash } from "crypto";
 
 import { Shell } from "../support/shell/functions";
 import { failing, named } from "../support/shell/stubs";
@@ -10,6 +11,7 @@ const PVCS = `kube() {
 }`;
 const CONFIRMED = "kept-volumes 0-00000000,1-11111111";
 const KEPT = ["kept old c1", "formed unknown"];
+const REPORTS = ["member-0 foreign old first 0", "member-1 foreign old first 0"];
 
 const member = (...state: string[]) =>
     new Shell(["member/start"])
@@ -35,15 +37,15 @@ describe("the volume of another stack", () => {
                 said,
                 /confirmKeptVolumes 0-00000000,1-11111111 && .*delete pvc datadir-set-0 datadir-set-1 --/,
             );
-            assert.deepEqual(out, ["cluster_state_set member-0 foreign old"]);
+            assert.deepEqual(out, ["cluster_state_set member-0 foreign old first 0"]);
         }
     });
 
     it("is kept only after the cluster state names its cluster and rules out a bootstrap", () => {
-        const first = decide(member(CONFIRMED));
-        assert.equal(first.out[0], 'cluster_state_compare_and_set "kept":"old c1"');
+        const first = decide(member(CONFIRMED, ...REPORTS));
+        assert.equal(first.out[0], 'cluster_state_compare_and_set "kept":"old c1","kept-generation":"first"');
         assert.deepEqual(first.result, [false, undefined]);
-        const second = decide(member(CONFIRMED, KEPT[0]!));
+        const second = decide(member(CONFIRMED, KEPT[0]!, ...REPORTS));
         assert.deepEqual([second.out[0], second.result], ["fence_publish", [false, undefined]]);
         for (const kept of ["kept old c2", "kept older c1"]) {
             assert.deepEqual(decide(member(CONFIRMED, kept, "formed unknown")).result, [true, "volume"]);
@@ -53,7 +55,7 @@ describe("the volume of another stack", () => {
     it("is kept in one round if its claim succeeds, but not if a read in between fails", () => {
         const isKept = (failingRead: number) =>
             decide(
-                member(CONFIRMED),
+                member(CONFIRMED, ...REPORTS),
                 `cluster_state_compare_and_set() { echo '${KEPT[0]}' >>"$STATE_DIR/cluster-state"; }
                 fence_publish() { echo '${KEPT[1]}' >>"$STATE_DIR/cluster-state"; }
                 reads=0
@@ -62,7 +64,7 @@ describe("the volume of another stack", () => {
                     [ $((reads += 1)) != ${failingRead} ]
                 }`,
             ).result[0];
-        assert.deepEqual([0, 2, 3].map(isKept), [true, false, false]);
+        assert.deepEqual([0, 3, 4].map(isKept), [true, false, false]);
     });
 
     it("is offered with one command, or with doctor if the PVCs cannot be listed whole", () => {
@@ -103,69 +105,136 @@ describe("the volume of another stack", () => {
 
     it("needs no confirmation once its cluster serves, and then changes no password", () => {
         assert.match(decide(member(...KEPT)).said, /To keep this volume too: "pulumi config set/);
-        assert.deepEqual(decide(member(...KEPT), SERVING).result, [true, undefined]);
-        assert.deepEqual(decide(member(CONFIRMED, ...KEPT).has("data/joining")).result, [true, undefined]);
+        assert.deepEqual(decide(member(...KEPT), SERVING).result, [true, "log"]);
+        assert.deepEqual(decide(member(CONFIRMED, ...KEPT).has("data/joining")).result, [true, "log"]);
     });
 
     it("stays refused while anything cannot be read or written", () => {
         for (const name of ["kube", "kube_read_statefulset", "cluster_state_set", "inherit_mark"]) {
             assert.equal(decide(member(CONFIRMED, ...KEPT), failing(name)).result[0], false, name);
         }
-        assert.match(decide(member(), failing("cluster_state_read")).said, /ConfigMap marker cannot be read/);
+        assert.match(
+            decide(member(), failing("cluster_state_read")).said,
+            /ConfigMap marker or the StatefulSet cannot be read/,
+        );
         for (const code of [failing("kube"), "kube() { :; }"]) {
             assert.match(decide(member(), code).said, /The PVCs cannot be read/);
         }
     });
 });
 
-describe("an unknown root password", () => {
-    const finish = (kind: string, deletion: string, post = ":") => {
-        const shell = member().has("data/inherited", kind).has("secrets/root-password/password", "new");
-        const { out } = shell.run(`exec 3>&1\nINHERITED=${kind}\n${named("kill")}
-            timeout() { ${deletion ? `echo '${deletion}' >&2; return 1` : ":"}; }
-            root_post() { echo "$3" >&3; echo '{"header":{}, "alarms":[{"memberID":"7", "alarm":"NOSPACE"}]}'; ${post}; }
-            inherit_finish; if [ ! -e "$DATA_ROOT/inherited" ]; then inherit_finish; fi`);
-        assert.equal(out.includes("kill"), shell.file("data/inherited") === undefined);
-        return out;
-    };
-    const CHANGE = '{"name":"root","password":"new"}';
-    const ALARMS = ['{"action":"GET"}', '{"action":"DEACTIVATE","memberID":"7","alarm":"NOSPACE"}'];
+describe("kept volumes of several recovery generations", () => {
+    const SERVING = "etcd_ask_others() { :; }";
+    const RECOVERED = "0 nonce";
+    const HASH = createHash("sha256").update(`${RECOVERED}\n`).digest("hex").slice(0, 12);
+    const OWN_IDENTITY = createHash("sha256").update("token").digest("hex");
+    const NEW_STACK = ["uid u1", "bootstrap-in u1"];
 
-    it("is replaced once, and only a snapshot loses its alarms", () => {
-        assert.deepEqual(finish("volume", "user name is empty"), [CHANGE, "kill"]);
-        assert.deepEqual(finish("snapshot", "user name is empty"), [CHANGE, ...ALARMS, "kill"]);
-        assert.deepEqual([finish("volume", ""), finish("volume", "user name not found")], [["kill"], ["kill"]]);
-    });
+    /** One round of row 1. The ConfigMap takes a claim. */
+    function decide(shell: Shell, code = "") {
+        const { out } = shell.run(`${PVCS}\n${failing("etcd_ask_others")}
+            cluster_state_compare_and_set() { echo claims; echo '${KEPT[0]}' >>"$STATE_DIR/cluster-state"; }
+            fence_publish() { echo '${KEPT[1]}' >>"$STATE_DIR/cluster-state"; }
+            sleep() { exit; }\n${code}\nidentity_refuse_foreign_data; echo starts`);
+        return { out, starts: out.includes("starts"), status: shell.file("state/status") ?? "" };
+    }
 
-    it("ends in a restart that is not reported like a crash", () => {
-        const report = (shell: Shell) => shell.run("INHERITED=volume PAUSE=1\nhandle_exit 143 5").said;
-        assert.equal(report(member()), "");
-        assert.match(report(member().has("data/inherited")), /exited on its own/);
-    });
-
-    it("keeps etcd from its clients until every step has worked", () => {
-        assert.deepEqual(finish("volume", "deadline exceeded"), []);
-        assert.deepEqual(finish("volume", "user name is empty", "false"), [CHANGE]);
-        assert.deepEqual(finish("snapshot", "", "false"), [ALARMS[0]]);
-        assert.deepEqual(finish("snapshot", "", 'text_contains GET "$3"'), ALARMS);
-    });
-
-    it("does not count as being replaced if a step fails, and is offered no command without the PVCs", () => {
-        const given = `${PVCS}\n${named("kill")}\ncluster_state_read`;
-        for (const name of ["inherit_mark", "kill"]) {
-            assert.ok(!member("version 1", CONFIRMED).succeeds(`${given}\n${failing(name)}\nauth_inherit`), name);
+    it("wait for every confirmed volume, and say how to continue without one", () => {
+        for (const report of [[], ["member-1 foreign old"]]) {
+            const { out, status } = decide(member(CONFIRMED, REPORTS[0]!, ...report));
+            assert.deepEqual(out, []);
+            assert.match(status, /Waiting for pod set-1.*confirmKeptVolumes 0-00000000 &&[^]* missing=1$/);
         }
-        assert.deepEqual(member("version 1").run(`${given}\n${failing("kube")}\nauth_kept_volumes_hint`).out, []);
+        assert.ok(decide(member("kept-volumes 0-00000000", REPORTS[0]!)).starts);
+        assert.ok(decide(member(CONFIRMED, REPORTS[0]!, "member-1 empty nonce")).starts);
     });
 
-    it("on this stack's own data is replaced only if confirmed, and never after a finished rollout", () => {
-        const attempt = (...state: string[]) =>
+    it("ask which to keep, with the latest recovery first", () => {
+        const { out, status } = decide(member(CONFIRMED, REPORTS[0]!, "member-1 foreign old other 86400"));
+        assert.deepEqual(out, []);
+        assert.match(status, /at 1970-01-02T00:00Z: .* 1-11111111 .*before any recovery: .* 0-00000000 /);
+        assert.match(status, /reason-code: refused-other-cluster confirm=1-11111111$/);
+    });
+
+    it("date a generation by its first volume", () => {
+        const shell = member().has("state/generations", "0-a x 50\n1-b y 30\n2-c x 10\n3-d x 70");
+        const { out } = shell.run('cp "$STATE_DIR/generations" "$SCRATCH_DIR/generations.$$"; kept_groups');
+        assert.deepEqual(out, ["30 1-b", "10 0-a,2-c,3-d"]);
+    });
+
+    it("claim nothing if the PVCs cannot be read a second time", () => {
+        assert.deepEqual(decide(member(CONFIRMED, ...REPORTS), failing("kept_obstacle")).out, []);
+    });
+
+    it("report their generation, and when they joined it", () => {
+        const { out } = decide(member().has("data/life", RECOVERED));
+        assert.match(out[0]!, new RegExp(`^cluster_state_set member-0 foreign old ${HASH} \\d{10}$`));
+    });
+
+    it("do not start beside the kept generation, even if they are confirmed", () => {
+        const { starts, status } = decide(member(CONFIRMED, ...KEPT, `kept-generation ${HASH}`));
+        assert.deepEqual([starts, /has other data already/.test(status)], [false, true]);
+        assert.ok(decide(member(CONFIRMED, ...KEPT, `kept-generation ${HASH}`).has("data/life", RECOVERED)).starts);
+    });
+
+    it("are fenced once the kept cluster serves, if they have missed every recovery", () => {
+        const state = [...KEPT, `kept-generation ${HASH}`];
+        assert.ok(!decide(member(...state), SERVING).starts, "the cluster state does not name the recovery yet");
+        const older = member(...state, `recovered ${RECOVERED}`);
+        assert.deepEqual([decide(older, SERVING).starts, older.file("data/newer-life")], [true, RECOVERED]);
+        assert.ok(
+            !decide(older.has("data/identity", "old"), `${SERVING}\n${failing("fence_record_generation")}`).starts,
+        );
+    });
+
+    it("stay refused beside a serving cluster if they may be newer", () => {
+        const recovered = (...state: string[]) =>
+            decide(member(...KEPT, "kept-generation first", ...state).has("data/life", RECOVERED), SERVING).starts;
+        assert.deepEqual(
+            [recovered(), recovered("recovered 1 other"), recovered(`recovered ${RECOVERED}`)],
+            [false, false, true],
+        );
+    });
+
+    describe("with this stack's token", () => {
+        const own = (...state: string[]) =>
             member(...state)
-                .run(`${PVCS}\n${named("kill")}\ncluster_state_read\nauth_inherit || auth_kept_volumes_hint`)
-                .out.join();
-        assert.equal(attempt("version 1", CONFIRMED), "kill");
-        assert.match(attempt("version 1"), /confirmKeptVolumes 0-00000000,1-11111111/);
-        assert.deepEqual([attempt("version 1", CONFIRMED, "rolled-out x"), attempt(CONFIRMED)], ["", ""]);
+                .has("data/identity", OWN_IDENTITY)
+                .has("data/formed");
+        const report = (ordinal: number, generation: string) => `member-${ordinal} data same ${generation} 0`;
+
+        it("need no confirmation and keep their password if they agree", () => {
+            const shell = own(...NEW_STACK, report(0, "first"), report(1, "first"));
+            assert.ok(decide(shell).starts);
+            assert.deepEqual([shell.file("data/inherited"), shell.file("data/formed")], ["log", undefined]);
+        });
+
+        it("wait for each other, also while the API server fails", () => {
+            const state = [...NEW_STACK, report(0, "first"), report(1, HASH)];
+            assert.match(decide(own(...state)).status, /choose which data to keep/);
+            const outage = `n=0; sleep() { rm -f "$STATE_DIR/cluster-state"; [ $((n += 1)) -lt 3 ] || exit; }`;
+            assert.ok(!decide(own(...state), outage).starts);
+            assert.ok(!decide(own(`kept ${OWN_IDENTITY}`, KEPT[1]!, `kept-generation ${HASH}`)).starts);
+        });
+
+        it("restart as usual in any other situation", () => {
+            const restarts = [
+                own(...NEW_STACK, "formed c1"),
+                own("uid u2", "bootstrap-in u1"),
+                own("uid u1"),
+                own(...KEPT, "epoch-0 a0 5"),
+                own(...NEW_STACK).has("data/namespace", "another"),
+                member(...NEW_STACK).has("data/identity", OWN_IDENTITY),
+                new Shell(["member/start"]).has("data/formed").clusterState(...NEW_STACK),
+            ];
+            restarts.forEach((shell, index) => assert.deepEqual(decide(shell).out, ["starts"], `case ${index}`));
+            assert.deepEqual(decide(own(...NEW_STACK), failing("cluster_state_read")).out, ["starts"]);
+        });
+
+        it("finish a step that the destroyed stack has begun", () => {
+            const shell = own(...NEW_STACK, report(0, "first"), report(1, "first")).has("data/inherited", "snapshot");
+            assert.deepEqual([decide(shell).starts, shell.file("data/inherited")], [true, "snapshot"]);
+        });
     });
 });
 
@@ -176,12 +245,21 @@ describe("the rollout beside kept volumes", () => {
 
     it("names both steps, and waits only for a pod that is too old to know the confirmation", () => {
         const cause = (revision: string, ...state: string[]) =>
-            rollout(`${revision} False yes`, "member-0 foreign old", ...state)
+            rollout(`${revision} False yes`, REPORTS[0]!, ...state)
                 .run(`${GIVEN}\ncause_of_foreign_volume 0 ''`)
                 .out.join();
         assert.match(cause("old"), /^foreign final .*To keep the data.*start empty/);
         assert.match(cause("new", CONFIRMED), /^foreign final /);
         assert.match(cause("old", CONFIRMED), /^foreign wait /);
+    });
+
+    it("waits for a volume that has not reported, and fails on a choice between generations", () => {
+        const cause = (...state: string[]) =>
+            rollout("new False yes", CONFIRMED, REPORTS[0]!, ...state)
+                .run(`${GIVEN}\nSTS_REPLICAS=2\ncause_of_foreign_volume 0 ''`)
+                .out.join();
+        assert.match(cause(), /^foreign wait .*Waiting for pod set-1/);
+        assert.match(cause("member-1 foreign old other 60"), /^foreign final .*choose which data to keep/);
     });
 
     it("ignores an old refusal of a volume that has been kept since", () => {

@@ -299,6 +299,7 @@ describe("a recovery", () => {
         assert.equal(publishes("", "recovery-hold 1 a f: bad"), "cluster_state_set recovery-hold ");
         assert.equal(publishes(""), "");
         const shell = new Shell(START, 1)
+            .has("secrets/root-password/password")
             .clusterState("formed id", "recover-from 1 a f")
             .has("state/recovery-since", "1000 1 a");
         const { out, said } = shell.run(

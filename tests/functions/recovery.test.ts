@@ -61,8 +61,10 @@ describe("a recovery request", () => {
 
     it("has its snapshot problem cleared only when the file is replaced", () => {
         const after = (code: string) =>
-            new Shell(START).has("data/f").clusterState("recovery-hold 0 a f: damaged")
-                .run(`snapshot_file_problem() { :; }
+            new Shell(START)
+                .has("secrets/root-password/password")
+                .has("data/f")
+                .clusterState("recovery-hold 0 a f: damaged").run(`snapshot_file_problem() { :; }
                     snapshot_file_fingerprint "$DATA_ROOT/f" >"$STATE_DIR/snapshot-mark"
                     REQUEST='0 a f'
                     cluster_state_read

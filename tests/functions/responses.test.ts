@@ -182,7 +182,7 @@ describe("auth", () => {
     it("is not verified without the Secret", () => {
         const { out, hash, said } = verify("", new Shell(START));
         assert.deepEqual([out, hash], ["not", undefined]);
-        assert.match(said, /NOT READY: the Secret .* has no key 'password'/);
+        assert.match(said, /NOT READY: the Secret .* has no password in the key 'password'/);
     });
 
     it("stays verified while etcd rejects a new password, which is retried every few seconds", () => {
@@ -258,13 +258,15 @@ describe("auth", () => {
     });
 
     const enables = (users: string, state: string[], code = "") => {
-        const { out, said } = new Shell(START).clusterState(...state).run(
-            `etcd_ctl() { shift; case $* in 'user list') printf '${users}' ;; *) echo "$*" >&3 ;; esac; }
+        const { out, said } = pod()
+            .clusterState(...state)
+            .run(
+                `etcd_ctl() { shift; case $* in 'user list') printf '${users}' ;; *) echo "$*" >&3 ;; esac; }
             cluster_state_set() { echo "cluster_state_set $*" >&3; }
             auth_set_password() { echo "password $1" >&3; }
             ${code}
             if auth_enable 3>&1; then echo on; else echo off; fi`,
-        );
+            );
         return { out: out.join("; "), said };
     };
     const REST = "role add root; user grant-role root root; auth enable; on";
@@ -307,9 +309,6 @@ describe("auth", () => {
         assert.deepEqual(sets(0), ['{"name":"root","password":"a\\"b\\\\c"}', "set"]);
         assert.deepEqual(sets(1), ['{"name":"root","password":"a\\"b\\\\c"}', "not"]);
         assert.equal(shell.file("state/scratch/password.json"), undefined);
-        assert.match(
-            shell.file("state/status")!,
-            /etcd has not accepted the root password .*\(refused\)\. The limit is 72 bytes/,
-        );
+        assert.match(shell.file("state/status")!, /etcd has not accepted the root password .*\(refused\)/);
     });
 });

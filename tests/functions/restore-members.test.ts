@@ -149,7 +149,9 @@ describe("a volume from another namespace", () => {
 
     it("blocks a recovery from its data, but not from a snapshot", () => {
         const obstacle = (namespace: string, request: string) =>
-            from(namespace).run(`snapshot_file_problem() { :; }\nREQUEST='${request}'\npreflight_obstacle`).out;
+            from(namespace)
+                .has("secrets/root-password/password")
+                .run(`snapshot_file_problem() { :; }\nREQUEST='${request}'\npreflight_obstacle`).out;
         assert.deepEqual(
             [obstacle("original", "0 nonce"), obstacle("original", "0 nonce b.db"), obstacle("default", "0 nonce")],
             [["the data of set-0 comes from another namespace; restore a snapshot of it instead"], [], []],

@@ -23,14 +23,14 @@ describe("a restore", () => {
         assert.deepEqual([":", "mv() { false; }", "file_flush() { false; }"].map(isStaged), [true, false, false]);
     });
 
-    it("replaces the root password of a user's snapshot, but not of a backup that the Job has prepared", () => {
+    it("replaces the root password of a user's snapshot, and only verifies that of a backup that the Job has prepared", () => {
         const inherited = (name: string) => {
             const shell = new Shell(["member/start"]).has("data/restoring", `0 a ${name}`).has("data/restored/db");
             const { status, said } = shell.clusterState("formed id").run("recovery_claim() { :; }; restore_resume");
             assert.equal(status, 0, said);
             return shell.file("data/inherited");
         };
-        assert.deepEqual(["f", "backup-b.db", "backup-a.db"].map(inherited), ["snapshot", "snapshot", undefined]);
+        assert.deepEqual(["f", "backup-b.db", "backup-a.db"].map(inherited), ["snapshot", "snapshot", "unverified"]);
     });
 
     it("deletes quarantined data only when it needs the space", () => {

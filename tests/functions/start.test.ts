@@ -138,7 +138,7 @@ describe("member/start.sh decides", () => {
         );
         const waits = new Shell(START).run(
             `n=0
-            identity_is_foreign() { n=$((n + 1)); [ "$n" -lt 3 ]; }
+            identity_is_foreign() { n=$((n + 1)); [ "$n" -lt 5 ]; }
             report_write() { echo report; return 1; }
             identity_refuse_foreign_data`,
         );

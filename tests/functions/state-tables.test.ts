@@ -149,7 +149,7 @@ describe("the names that outlive a release", () => {
         assertPinned(
             writtenKeys,
             `replacement replaced old-members
-            initialClusterSize kept formation member-N formed root epoch-N repair downgrade storage-N v2-N
+            initialClusterSize kept kept-generation formation member-N formed root epoch-N repair downgrade storage-N v2-N
             recovery-begun recovered recovered-members recovery-refused recovery-hold
             rolled-out logins logins-recovered rollback empty-N storage-migration retained-volumes pvc-metadata lock revisions`,
         );

@@ -176,12 +176,14 @@ describe("script text", () => {
         it(`${name} uses the wall clock only for logs, backups, restores and certificate expiry`, () => {
             const code = text.replaceAll(/^\s*#.*$/gm, "").replaceAll("date -u +%Y-%m-%dT%H:%M:%SZ", "");
             // Backup times and the expiry of certificates and requests are compared with other machines' clocks. A restore also derives its
-            // first revision from the time, and a replacement reads the times of pods and records its own.
+            // first revision from the time, and a replacement reads the times of pods and records its own. Kept volumes
+            // show the time of their recovery.
             const others = {
                 "backup/": "date -u +%s",
                 "snapshot.sh": "date -u +%s",
                 "replace.sh": "date -u +%s",
                 "lost.sh": 'date -u -d "@$(($(date -u +%s)',
+                "kept.sh": 'date -u -d "@$time"',
                 "request.sh": "date -u +%s",
                 "expiry.sh": "date -u +%Y%m%d%H%M%S",
             };

@@ -6,7 +6,7 @@ import { confirmationPart, deletionArguments, keepCommand } from "../recovery/ke
 import { allPvcNames } from "../shared/rbac";
 import { kubectlFor, rejectionOf, tryRequest, type ApiServer } from "./api-server";
 
-export const KEPT_KEYS = ["namespace", "adopt", "initialClusterToken", "confirmKeptVolumes"] as const;
+export const KEPT_KEYS = ["namespace", "adopt", "initialClusterToken", "confirmKeptVolumes", "authTokenType"] as const;
 
 /** The field managers under which distributions run the StatefulSet controller. */
 const CONTROLLERS = ["kube-controller-manager", "k3s", "kubelite"];
@@ -48,6 +48,8 @@ export async function findKeptVolumes(
         confirmKeptVolumes !== undefined && "The value of confirmKeptVolumes does not name all of these PVCs.",
         "To keep their data, with newly generated passwords and certificates:",
         `  ${keepCommand(pvcs)}`,
+        options.authTokenType === undefined &&
+            "This stack will use simple login tokens. If the destroyed one had JWTs, as the default of a join or of a version before 0.1.0, set authTokenType to jwt first.",
         used.length <= replicas / 2 &&
             `That is ${used.length} of ${replicas} volumes. If they are no quorum, run etcd-cluster recover afterwards. It loses the writes that only the missing volumes had.`,
         "To delete their data for good, and start empty:",

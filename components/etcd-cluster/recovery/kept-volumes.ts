@@ -5,8 +5,11 @@ import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 export const confirmationPart = ({ metadata }: V1PersistentVolumeClaim): string =>
     `${metadata!.name!.split("-").at(-1)}-${metadata!.uid!.slice(0, 8)}`;
 
+export const confirmationCommand = (value: string): string =>
+    `pulumi config set --plaintext confirmKeptVolumes ${value} && pulumi up`;
+
 export const keepCommand = (pvcs: V1PersistentVolumeClaim[]): string =>
-    `pulumi config set --plaintext confirmKeptVolumes ${pvcs.map(confirmationPart).join()} && pulumi up`;
+    confirmationCommand(pvcs.map(confirmationPart).join());
 
 /** The arguments of kubectl. They name each PVC, because the backup volume may have the cluster's labels too. */
 export const deletionArguments = (pvcs: V1PersistentVolumeClaim[]): string =>

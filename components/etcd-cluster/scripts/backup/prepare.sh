@@ -2,7 +2,8 @@
 # Turns the backup that fetch.sh downloads into the member's data directory, so that its volume never holds a snapshot file too. A
 # temporary etcd runs on that directory, which tests it, gives root this stack's password and disarms the backup's alarms.
 #
-# Nothing logs in. The member may apply the WAL again, and with simple tokens it would derive one that anyone can guess.
+# Nothing logs in here: the member may apply the WAL again, and with simple tokens it would derive one that anyone can guess. The
+# member verifies the password instead; see member/inherit.sh.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -15,6 +16,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/kube.sh"
 . "$SCRIPTS_DIR/lib/etcd.sh"
 . "$SCRIPTS_DIR/lib/snapshot.sh"
+. "$SCRIPTS_DIR/lib/password.sh"
 . "$SCRIPTS_DIR/lib/root.sh"
 . "$SCRIPTS_DIR/job/json.sh"
 . "$SCRIPTS_DIR/job/query.sh"
@@ -37,7 +39,7 @@ main() {
     start_etcd
     scratch_await root_disarm_alarms "$CLIENT_PORT" || step_fail restore "$SCRATCH_ERROR. Choose another backup"
     if ! stays_without_auth && ! root_reset "$CLIENT_PORT"; then
-        step_fail login "cannot replace the root password in the backup: $CTL_ERROR. The password must have at most 72 bytes"
+        step_fail login "cannot replace the root password in the backup: $CTL_ERROR"
     fi
     stop_etcd
     trim_wal

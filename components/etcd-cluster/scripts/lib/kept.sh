@@ -19,11 +19,64 @@ kept_is_confirmed() {
     own=$(kept_list "$ORDINAL") && text_contains ",$own," ",$(cluster_state_get kept-volumes),"
 }
 
-# kept_command: prints the command that confirms all PVCs.
-kept_command() {
-    local list
+# kept_chosen foreign|data: prints the part of each desired PVC that confirmKeptVolumes names. If it names none, volumes with this
+# stack's identity (`data`) are all chosen. Needs STS_REPLICAS.
+kept_chosen() {
+    local all
     # shellcheck disable=SC2046 # one word per ordinal
-    list=$(kept_list $(pod_ordinals "$MAX_REPLICAS")) || return 1
+    all=$(kept_list $(pod_ordinals "$STS_REPLICAS")) || return 1
+    printf '%s\n' "$all" | tr , '\n' >"$SCRATCH_DIR/desired.$$"
+    if cluster_state_get kept-volumes | tr , '\n' | grep -Fx -f "$SCRATCH_DIR/desired.$$"; then return 0; fi
+    if [ "$1" = data ]; then cat "$SCRATCH_DIR/desired.$$"; fi
+}
+
+# kept_is_chosen foreign|data: whether this pod's PVC is among them.
+kept_is_chosen() {
+    kept_chosen "$1" | grep -q "^$ORDINAL-"
+}
+
+# kept_obstacle foreign|data: prints why the chosen volumes must not start, or nothing. Fails if the PVCs cannot be read.
+#
+#   missing=ORDINAL   that volume has not reported, and may have the newest data
+#   confirm=LIST      the volumes have different recovery generations, and these have the latest recovery by the nodes' clocks
+#
+# The scratch file `generations` gets "PART GENERATION TIME" for each chosen volume that has reported a generation.
+kept_obstacle() {
+    local chosen part i report missing=''
+    chosen=$(kept_chosen "$1") || return 1
+    for part in $chosen; do
+        i=${part%%-*}
+        report=$(cluster_state_get "member-$i")
+        case $report in
+            *' '*' '*' '*) echo "$part ${report#* * }" ;;
+            # A pod of version 0.4.0 or earlier reports no generation.
+            '' | 'foreign '*) missing=$i ;;
+        esac
+    done >"$SCRATCH_DIR/generations.$$"
+    if [ -n "$missing" ]; then
+        echo "missing=$missing"
+    elif [ "$(kept_groups | wc -l)" -gt 1 ]; then
+        echo "confirm=$(kept_groups | awk '{ print $2; exit }')"
+    fi
+}
+
+# kept_groups: prints "TIME LIST" for each generation that kept_obstacle has found, the latest first. A generation began when its
+# first volume had it.
+kept_groups() {
+    awk '{
+            list[$2] = list[$2] "," $1
+            if (!($2 in began) || $3 < began[$2]) began[$2] = $3
+        }
+        END { for (generation in list) print began[generation], substr(list[generation], 2) }' "$SCRATCH_DIR/generations.$$" | sort -rn
+}
+
+# kept_command [LIST]: prints the command that confirms those PVCs, by default all.
+kept_command() {
+    local list="${1:-}"
+    if [ -z "$list" ]; then
+        # shellcheck disable=SC2046 # one word per ordinal
+        list=$(kept_list $(pod_ordinals "$MAX_REPLICAS")) || return 1
+    fi
     printf 'pulumi config set --plaintext confirmKeptVolumes %s && pulumi up' "$list"
 }
 
@@ -33,8 +86,32 @@ kept_context_guard() {
     printf 'kubectl -n %s get pvc -o yaml | grep %s' "$POD_NAMESPACE" "$(awk '{ print $2; exit }' "$SCRATCH_DIR/kept.$$")"
 }
 
-# kept_steps: prints how to keep the data, and how to start empty.
+# kept_steps OBSTACLE: prints the next steps, for the output of kept_obstacle.
 kept_steps() {
+    case $1 in
+        missing*)
+            printf 'Waiting for pod %s, whose volume may have newer data. Only if that is gone for good, continue without it: "%s".' \
+                "$SET_NAME-${1#*=}" "$(kept_command "$(cut -d ' ' -f 1 "$SCRATCH_DIR/generations.$$" | xargs | tr ' ' ,)")"
+            ;;
+        confirm*)
+            printf 'Some volumes have missed a recovery or restore, so choose which data to keep.'
+            kept_groups | kept_describe_groups
+            ;;
+        *) kept_first_steps ;;
+    esac
+}
+
+# kept_describe_groups: prints a sentence with a command for each line of kept_groups.
+kept_describe_groups() {
+    local time list origin
+    while read -r time list; do
+        if [ "$time" = 0 ]; then origin='from before any recovery'; else origin="recovered at $(date -u -d "@$time" +%Y-%m-%dT%H:%MZ)"; fi
+        printf ' The data %s: "%s".' "$origin" "$(kept_command "$list")"
+    done
+}
+
+# kept_first_steps: prints how to keep the data, and how to start empty.
+kept_first_steps() {
     local keep pvcs kubectl="kubectl -n $POD_NAMESPACE"
     if ! keep=$(kept_command); then
         printf 'The PVCs cannot be read, so run etcd-cluster doctor for the next step.'

@@ -58,13 +58,15 @@ root_write_request() {
 # root_reset PORT: gives root the password from the Secret; fails with CTL_ERROR. If the data has auth off, it deletes root instead,
 # which auth_enable would take for an unknown user. With auth on, etcd refuses that anonymous request.
 root_reset() {
+    CTL_ERROR=$(password_problem)
+    if [ -n "$CTL_ERROR" ]; then return 1; fi
     if timeout 9 etcdctl --endpoints="http://$LOCAL_ADDRESS:$1" --dial-timeout=2s --command-timeout=5s user delete root >/dev/null 2>"$SCRATCH_DIR/ctl-error.$$"; then
         return 0
     fi
     CTL_ERROR=$(etcd_ctl_error)
     case $CTL_ERROR in
         *'user name not found') return 0 ;;
-        *'user name is empty') root_post "$1" auth/user/changepw "$(text_root_login_json name)" >/dev/null ;;
+        *'user name is empty') root_post "$1" auth/user/changepw "$(password_login_json name)" >/dev/null ;;
         *) return 1 ;;
     esac
 }

@@ -44,8 +44,3 @@ text_contains() {
 text_has_line() {
     text_contains "$NEWLINE$1$NEWLINE" "$NEWLINE$2$NEWLINE"
 }
-
-# text_root_login_json KEY: prints the root login as JSON, with the user name under KEY and the password from the Secret.
-text_root_login_json() {
-    printf '{"%s":"root","password":"%s"}' "$1" "$(sed -e 's/\\/\\\\/g' -e 's/"/\\"/g' "$PASSWORD_FILE")"
-}

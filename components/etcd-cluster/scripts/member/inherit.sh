@@ -1,36 +1,71 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# Gives this stack's root password to data that comes from elsewhere: a kept volume or a snapshot file.
+# Prepares data that comes from elsewhere for this stack's clients. The file `inherited` on the volume names the next step:
 #
-# While the volume has the file `inherited`, etcd takes part in Raft but listens for clients only on a loopback port, where it
-# accepts the token of lib/root.sh. Once it has a leader, the password is changed through Raft, and etcd restarts as usual.
+#   volume       give root this stack's password
+#   snapshot     the same, and disarm the alarms, whose members no longer exist
+#   log          apply the Raft log, and keep the password
+#   unverified   log in with the new password; auth.sh then removes the file
 #
-# Nothing logs in on that port. A member with simple tokens would derive a token that anyone can guess from such a login.
+# For the first three, etcd takes part in Raft but listens for clients only on a loopback port, where it accepts the token of
+# lib/root.sh. The step needs a leader, and then etcd restarts as usual.
+#
+# A member with simple tokens derives a token that anyone can guess from each login at a member with JWTs. So nothing logs in on
+# the loopback port, and the logins of a destroyed stack are applied before the restart.
 #
 # Sets: no globals
 
 PRIVATE_PORT=2377
 PRIVATE_URL=http://$LOCAL_ADDRESS:$PRIVATE_PORT
-INHERITED=''      # the content of the file when etcd was started
+INHERITED=''      # the step for which etcd was started on the loopback port
+RESET_INTERVAL_SECONDS=60   # each attempt restarts etcd twice
 
-# inherit_mark volume|snapshot: records that the data has an unknown root password.
+# inherit_mark STEP: records the next step.
 inherit_mark() {
     file_write_durable "$DATA_ROOT/inherited" "$1"
 }
 
-# inherit_finish: one attempt to correct the data and restart etcd. Several members may do this at once.
+# inherit_pending: prints the step that needs the loopback port, or nothing.
+inherit_pending() {
+    file_read "$DATA_ROOT/inherited" | sed '/^unverified$/d'
+}
+
+# inherit_finish: one attempt at that step, and at the restart. Several members may do this at once.
 inherit_finish() {
-    if [ ! -e "$DATA_ROOT/inherited" ]; then return 0; fi
-    if ! root_reset "$PRIVATE_PORT" || ! inherit_disarm_alarms; then
-        log_reason unready-password-unusable "NOT READY: the data of this $INHERITED has not accepted the stack's root password yet, which must have at most 72 bytes: $CTL_ERROR"
+    if [ -z "$(inherit_pending)" ]; then return 0; fi
+    if [ "$INHERITED" = log ]; then
+        # A linearizable read waits until the log is applied.
+        if ! etcd_has_quorum; then return 0; fi
+        rm -f "$DATA_ROOT/inherited"
+    elif root_reset "$PRIVATE_PORT" && inherit_disarm_alarms; then
+        inherit_mark unverified || return 0
+    else
+        log_reason unready-password-unusable "NOT READY: the data of this $INHERITED does not have the stack's root password yet: $CTL_ERROR. The data is safe."
         return 0
     fi
-    log_reason starting "the data of this $INHERITED belongs to this stack now; restarting etcd for its clients"
-    rm -f "$DATA_ROOT/inherited"
+    log_reason starting 'the data belongs to this stack now; restarting etcd for its clients'
     kill "$ETCD"
 }
 
-# inherit_disarm_alarms: disarms a snapshot's alarms, whose members no longer exist. Those of a kept volume are still true.
+# inherit_disarm_alarms: disarms a snapshot's alarms. Those of a kept volume are still true.
 inherit_disarm_alarms() {
     [ "$INHERITED" != snapshot ] || root_disarm_alarms "$PRIVATE_PORT"
+}
+
+# inherit_restart_for_reset: restarts etcd to give root the password in the Secret.
+inherit_restart_for_reset() {
+    log 'restarting etcd to give root the password in the Secret'
+    inherit_mark volume && kill "$ETCD"
+}
+
+# inherit_retry: repeats a reset after which root cannot log in. The Secret may have changed since, or another member may have seen
+# an older one. Fails if there is no such reset.
+inherit_retry() {
+    [ -e "$DATA_ROOT/inherited" ] && clock_every "$RESET_INTERVAL_SECONDS" reset-password && inherit_restart_for_reset
+}
+
+# inherit_mark_verified: ends a reset. From then on, a wrong Secret must not replace the password.
+inherit_mark_verified() {
+    if [ "$(file_read "$DATA_ROOT/inherited")" != unverified ]; then return 0; fi
+    rm -f "$DATA_ROOT/inherited" && file_flush "$DATA_ROOT"
 }

@@ -26,7 +26,7 @@ launch_etcd() {
     relay=$!
     # shellcheck disable=SC2046 # one word per flag; no path contains a space
     set -- $(launch_tls_flags)
-    INHERITED=$(file_read "$DATA_ROOT/inherited")
+    INHERITED=$(inherit_pending)
     if [ -n "$INHERITED" ]; then set -- "$@" "$(root_token_flag)"; fi
     {
         # etcd refuses a flag beside the variable of the same name.

@@ -3,7 +3,7 @@
 #
 #      condition                                           action
 #   0  the volume cannot be listed or read                 wait; never treat it as empty
-#   1  a WAL with another identity                         wait, and leave the data alone, unless the user has chosen to keep it
+#   1  a WAL of another or a destroyed stack               wait, and leave the data alone, until takeover.sh accepts it
 #   2  etcd exited, its data exists, and a snapshot        restore the snapshot
 #      is to be restored on this ordinal
 #   3  a snapshot restore was started                      resume it
@@ -47,6 +47,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/pvc.sh"
 . "$SCRIPTS_DIR/lib/snapshot.sh"
 . "$SCRIPTS_DIR/lib/kept.sh"
+. "$SCRIPTS_DIR/lib/password.sh"
 . "$SCRIPTS_DIR/lib/root.sh"
 . "$SCRIPTS_DIR/member/volume.sh"
 . "$SCRIPTS_DIR/member/expiry.sh"
@@ -55,6 +56,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/member/data.sh"
 . "$SCRIPTS_DIR/member/crash.sh"
 . "$SCRIPTS_DIR/member/identity.sh"
+. "$SCRIPTS_DIR/member/takeover.sh"
 . "$SCRIPTS_DIR/member/inherit.sh"
 . "$SCRIPTS_DIR/member/stall.sh"
 . "$SCRIPTS_DIR/member/launch.sh"
@@ -200,7 +202,7 @@ handle_exit() {
     data_prune_quarantine || true
     log_phase waiting
     # inherit_finish has asked for this restart.
-    if [ -n "$INHERITED" ] && [ ! -e "$DATA_ROOT/inherited" ]; then return; fi
+    if [ -n "$INHERITED" ] && [ -z "$(inherit_pending)" ]; then return; fi
     log_reason queued "etcd exited on its own with status $1 after $2 s"
     if crash_is_failure "$1"; then crash_report "$1" "$2"; fi
     sleep "$PAUSE" &

@@ -8,6 +8,7 @@ set -eu
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/env.sh"
 . "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/password.sh"
 
 # main ACTION: succeeds if the alarm is in the requested state.
 main() {
@@ -35,7 +36,7 @@ is_raised() {
 # connection is half closed, so the input stays open for a while. With auth disabled there is no token.
 set_alarm() {
     local token body="{\"action\":\"$1\",\"memberID\":1,\"alarm\":\"NOSPACE\"}"
-    token=$(text_root_login_json name | timeout 15 wget -q -O - --post-file=/proc/self/fd/0 "$LOCAL_CLIENT_URL/v3/auth/authenticate" |
+    token=$(password_login_json name | timeout 15 wget -q -O - --post-file=/proc/self/fd/0 "$LOCAL_CLIENT_URL/v3/auth/authenticate" |
         sed -n 's/.*"token": *"\([^"]*\)".*/\1/p')
     {
         printf 'POST /v3/maintenance/alarm HTTP/1.0\r\nContent-Length: %s\r\n' "${#body}"

@@ -44,6 +44,8 @@ wait_for_recovery() {
     local ordinal obstacle
     ordinal=$(request_ordinal)
     obstacle=$(cluster_state_get recovery-hold)
+    # An outdated pod may run scripts that never see the request, or have an obstacle that the new settings remove.
+    if pods_is_outdated "$ordinal"; then obstacle=''; fi
     case $obstacle in
         "$(request_pending): "*) abort_if_recovery_blocked "$(request_blocked_message "$(request_pending)" "${obstacle#*: }")" ;;
         *)
@@ -51,7 +53,6 @@ wait_for_recovery() {
             log_status "waiting for the recovery from ordinal $ordinal$(wait_recovery_pod_cause "$ordinal")"
             ;;
     esac
-    # An outdated pod may run scripts that predate the request ConfigMap and would never see the request.
     if pods_is_outdated "$ordinal"; then restart_unready_pod "$ordinal" || true; fi
 }
 

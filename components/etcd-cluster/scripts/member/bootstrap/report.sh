@@ -8,6 +8,8 @@
 #   data IDENTITY        it holds data of this cluster, which has no leader yet
 #   foreign IDENTITY     it holds data of another cluster
 #
+# takeover.sh adds two words to the last two.
+#
 # Sets: AGAIN
 
 # report_write TEXT: writes this ordinal's report if it differs. It never blocks a start; callers that need it retry.

@@ -10,7 +10,7 @@
 auth_verify() {
     local secret previous="$SECRETS_DIR/root-password/previous"
     if ! secret=$(sha256sum "$PASSWORD_FILE"); then
-        log_reason unready-password-unusable "NOT READY: the Secret with the root password ($SET_NAME-root-password, or the one that rootPasswordSecret names) has no key '$PASSWORD_KEY'"
+        log_reason unready-password-unusable "NOT READY: $(password_problem)"
         return 1
     fi
     # If someone has changed the password in etcd, only this key changes.
@@ -24,7 +24,7 @@ auth_verify() {
     case $(auth_anonymous_read) in
         allowed)
             if [ "$AUTH" = off ] || adoption_in_progress; then
-                address_is_reachable && file_write "$STATE_DIR/auth-verified" open
+                address_is_reachable && inherit_mark_verified && file_write "$STATE_DIR/auth-verified" open
                 return
             fi
             if ! round_is_my_turn || ! auth_enable || [ "$(auth_anonymous_read)" != refused ]; then return 1; fi
@@ -38,17 +38,27 @@ auth_verify() {
     # auth-verified makes the pod Ready, so it waits for reachability. Enabling auth must not wait.
     if ! address_is_reachable; then return 1; fi
     if ! etcd_ctl "$LOCAL_CLIENT_URL" get --limit=1 --keys-only / >/dev/null; then
+        if ! auth_password_is_usable; then return 1; fi
         if ! text_contains 'authentication failed' "$CTL_ERROR"; then
             log_reason starting "NOT READY: cannot tell yet whether the root user accepts its password: $CTL_ERROR"
             return 1
         fi
-        if auth_rotate_password || auth_inherit; then return 1; fi
+        if inherit_retry || auth_rotate_password || auth_inherit; then return 1; fi
         log_reason unready-password "NOT READY: auth is on, but the root user does not accept the password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names ($CTL_ERROR). The data is safe. Restore the password that the cluster knows.$(auth_kept_volumes_hint) See docs/troubleshooting.md, 'Wrong root password'."
         return 1
     fi
-    if ! v2_verify_auth; then return 1; fi
+    if ! inherit_mark_verified || ! v2_verify_auth; then return 1; fi
     file_write "$STATE_DIR/auth-verified" "$secret"
     log 'auth is on: anonymous reads are refused and root can log in'
+}
+
+# auth_password_is_usable: whether root may be given the password in the Secret. Otherwise it sets the status.
+auth_password_is_usable() {
+    local problem
+    problem=$(password_problem)
+    if [ -z "$problem" ]; then return 0; fi
+    log_reason unready-password-unusable "NOT READY: $problem"
+    return 1
 }
 
 # auth_rotate_password: sets the new root password if the Secret's previous password still works. This is a single etcd write, so
@@ -70,7 +80,7 @@ auth_may_inherit() {
 
 # auth_inherit: restarts etcd to set the root password, if the user has confirmed such a volume.
 auth_inherit() {
-    auth_may_inherit && kept_is_confirmed && inherit_mark volume && kill "$ETCD"
+    auth_may_inherit && kept_is_confirmed && inherit_restart_for_reset
 }
 
 # auth_kept_volumes_hint: prints, after a space, how to confirm it.
@@ -96,7 +106,7 @@ auth_anonymous_read() {
 # intent to create the root user first, so a root user without that record was created by someone else.
 auth_enable() {
     local users foreign root
-    if ! users=$(etcd_ctl "$LOCAL_CLIENT_URL" user list); then return 1; fi
+    if ! auth_password_is_usable || ! users=$(etcd_ctl "$LOCAL_CLIENT_URL" user list); then return 1; fi
     foreign=$(printf '%s\n' "$users" | auth_unknown_user)
     root=$(printf '%s\n' "$users" | grep -x root || true)
     if [ -n "$foreign" ]; then
@@ -142,12 +152,12 @@ auth_set_password() {
     local body="$SCRATCH_DIR/password.json" result=0
     (
         umask 077
-        text_root_login_json name >"$body"
+        password_login_json name >"$body"
     )
     timeout 5 wget -q -O /dev/null --post-file="$body" "$LOCAL_CLIENT_URL/v3/auth/user/$1" 2>"$SCRATCH_DIR/ctl-error.$$" || result=1
     rm -f "$body"
     if [ "$result" = 1 ]; then
-        log_reason unready-password-unusable "NOT READY: etcd has not accepted the root password yet ($(etcd_ctl_error)). The limit is 72 bytes; the password in the Secret has $(wc -c <"$PASSWORD_FILE")."
+        log_reason unready-password-unusable "NOT READY: etcd has not accepted the root password yet ($(etcd_ctl_error))."
     fi
     return "$result"
 }

@@ -77,7 +77,7 @@ v2_enable_auth() {
         v2_request DELETE /v2/auth/roles/guest "$1"
         v2_request PUT /v2/auth/roles/guest "$1" '{"role":"guest"}'
     fi
-    v2_request PUT /v2/auth/users/root "$1" "$(text_root_login_json user)"
+    v2_request PUT /v2/auth/users/root "$1" "$(password_login_json user)"
     v2_request PUT /v2/auth/enable "$PASSWORD_FILE"
     log 'v2 API auth is on, with the root password'
 }

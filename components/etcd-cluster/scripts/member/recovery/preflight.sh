@@ -62,9 +62,9 @@ preflight_targets_this_pod() {
     request_names_this_pod "$REQUEST" && [ "$REQUEST" != "$(disk_generation)" ]
 }
 
-# preflight_obstacle: prints what blocks REQUEST (an unwritable volume, a learner's data, an unusable snapshot), or nothing.
+# preflight_obstacle: prints what blocks REQUEST (an unwritable volume, a learner's data, an unusable snapshot or password), or nothing.
 preflight_obstacle() {
-    local name
+    local name problem
     if ! volume_test_write 2>/dev/null; then
         echo "the volume of $POD_NAME is not writable (is it full, or read-only?)"
         return
@@ -75,6 +75,11 @@ preflight_obstacle() {
         if [ -e "$DATA_ROOT/joining" ]; then echo "$POD_NAME was still joining and never became a voter; choose another ordinal or a snapshot"; fi
         if disk_is_from_other_namespace; then echo "the data of $POD_NAME comes from another namespace; restore a snapshot of it instead"; fi
         return 0
+    fi
+    problem=$(password_problem)
+    if [ -n "$problem" ]; then
+        echo "$problem"
+        return
     fi
     # Checking a large file takes minutes, so clear the previous file's problem first.
     if [ -f "$DATA_ROOT/$name" ] && ! snapshot_file_is_checked "$name"; then preflight_publish_obstacle ''; fi

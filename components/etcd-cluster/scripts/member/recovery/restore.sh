@@ -109,8 +109,8 @@ restore_resume() {
             return
         fi
         restore_retire_old_data
-        # The restore Job has corrected a backup already.
-        if [ "${file##*/}" != "backup-$(request_nonce "$REQUEST").db" ]; then inherit_mark snapshot; fi
+        # The restore Job has given a backup the password already.
+        if [ "${file##*/}" = "backup-$(request_nonce "$REQUEST").db" ]; then inherit_mark unverified; else inherit_mark snapshot; fi
         recovery_start_generation "$REQUEST"
     fi
     if [ -d "$DATA_ROOT/restored" ]; then mv "$DATA_ROOT/restored" "$DATA_DIR"; fi

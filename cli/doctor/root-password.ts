@@ -1,0 +1,40 @@
+/** The advice when etcd rejects the root password in the Secret. */
+import { DATA_ROOT } from "../cluster/pod-report";
+import { resetsPasswords } from "../cluster/versions";
+import { joinedUrls, type View } from "../cluster/view";
+import { SAFE, type Advice } from "./finding";
+import { keptPassword } from "./kept-volumes";
+
+const MANUAL = "docs/troubleshooting.md, 'Wrong root password'";
+const WITH_KNOWN_PASSWORD = "pulumi config set --secret previousRootPassword && pulumi up";
+
+/** The next start of etcd sets the password through Raft; see scripts/member/inherit.sh. */
+const RESET = `echo volume >${DATA_ROOT}/inherited && kill $(pidof etcd)`;
+
+export function wrongPassword(view: View): Advice {
+    const reset = resetCommand(view);
+    const { state } = view;
+    // No password of this stack has ever worked, as after a restore with a wrong key in version 0.4.0.
+    if (reset && !state?.["rolled-out"] && (state?.recovered ?? state?.kept)) {
+        return { data: SAFE, advice: `This ${reset.effect}.`, next: reset.command, manual: MANUAL };
+    }
+    const advice = [
+        "Enter the password that etcd knows. With rootPasswordSecret, put it into that Secret's key previous instead.",
+        keptPassword(view),
+        reset && `If no password works, this ${reset.effect}: ${reset.command}`,
+    ];
+    return { data: SAFE, advice: advice.filter(Boolean).join("\n"), next: WITH_KNOWN_PASSWORD, manual: MANUAL };
+}
+
+/** During a join, root is also that of the old cluster, whose pods and clients need its password. */
+function resetCommand(view: View): { effect: string; command: string } | undefined {
+    const voters = view.members.filter(({ report }) => report?.hasQuorum);
+    const member = voters.find(({ isReady }) => !isReady) ?? voters[0];
+    if (!member || !resetsPasswords(view) || joinedUrls(view).length > 0) {
+        return undefined;
+    }
+    return {
+        effect: `restarts etcd in ${member.name}, and gives root the password in the Secret`,
+        command: view.cluster.kubectlCommand(`exec ${member.name} -c etcd -- /toolbox/sh -c '${RESET}'`),
+    };
+}

@@ -1,0 +1,91 @@
+// A restore with a mistyped key of the root password's Secret, and kept volumes that have missed a restore.
+import assert from "node:assert/strict";
+import * as fs from "fs";
+import * as path from "path";
+
+import { cliOk, diagnosed, repaired } from "../../support/e2e/cli";
+import { FORMATS, programOf } from "../../support/e2e/earlier-programs";
+import { EtcdStack } from "../../support/e2e/stack";
+import { printedKeepStep, typed } from "../../support/runbook";
+import { waitFor } from "../../support/shell/wait";
+
+const KEY = "etcd-root-password";
+const newFile = () => path.join(fs.mkdtempSync(path.join(process.env.TEST_WORK!, "snapshot-")), "snapshot.db");
+const read = (stack: EtcdStack, key: string) => cliOk(stack, `etcdctl -- get ${key} --print-value-only`);
+
+describe("the restore of a snapshot file, without rootPasswordSecretKey", () => {
+    let file: string;
+
+    before(() =>
+        EtcdStack.with({ replicas: 1 }, async (stack) => {
+            file = newFile();
+            await stack.upped();
+            await cliOk(stack, "etcdctl -- put saved yes");
+            await cliOk(stack, `snapshot save ${file}`);
+        }),
+    );
+
+    const SETTINGS = { replicas: 1, rootPasswordSecret: "chart", recoverFrom: 0, recoverSnapshot: "snapshot.db" };
+
+    async function restoreWithWrongKey(stack: EtcdStack): Promise<void> {
+        await stack.kubectl("create", "secret", "generic", "chart", `--from-literal=${KEY}=password-of-the-chart`);
+        assert.match((await stack.up()).text, /no password in the key 'password'/);
+        await waitFor("the upload", () => cliOk(stack, `snapshot upload ${file}`).then(() => true), { interval: 2000 });
+    }
+
+    const awaitStatus = (stack: EtcdStack, pattern: RegExp) =>
+        waitFor(`the status ${pattern}`, async () => pattern.test(await stack.kubectl("logs", `${stack.name}-0`)), {
+            interval: 2000,
+        });
+
+    it("waits and names the key, and pulumi up finishes it after the correction", () =>
+        EtcdStack.with(SETTINGS, async (stack) => {
+            await restoreWithWrongKey(stack);
+            await awaitStatus(stack, /is blocked: .* no password in the key 'password'. Its keys are: etcd-root/);
+            await stack.configure({ rootPasswordSecretKey: KEY });
+            await stack.upped();
+            assert.equal(await read(stack, "saved"), "yes\n");
+        }));
+
+    it("has locked root out in format 6, and the doctor's command lets it in again", () =>
+        EtcdStack.with(SETTINGS, async (stack) => {
+            stack.programIs(await programOf(FORMATS[6]));
+            await restoreWithWrongKey(stack);
+            await awaitStatus(stack, /belongs to this stack now/);
+            await stack.configure({ rootPasswordSecretKey: KEY });
+            await stack.upUntil(async () => {
+                await awaitStatus(stack, /does not accept the password/);
+            });
+            await stack.kubectl("delete", "job", `${stack.name}-rollout`);
+            await repaired(stack, "wrong-root-password");
+            assert.equal(await read(stack, "saved"), "yes\n");
+            stack.programIs(undefined);
+            await stack.resumeUp();
+        }));
+});
+
+describe("kept volumes of which a majority has missed a restore", () => {
+    it("stop and ask, and the first choice keeps the restored data", () =>
+        EtcdStack.with({ replicas: 3 }, async (stack) => {
+            const file = newFile();
+            await stack.upped();
+            await cliOk(stack, `snapshot save ${file}`);
+            await stack.kubectl("scale", "statefulset", stack.name, "--replicas=0");
+            await stack.kubectl("wait", "--for=delete", "pods", "-l", "app=etcd", "--timeout=3m");
+            await stack.kubectl("scale", "statefulset", stack.name, "--replicas=1");
+            await diagnosed(stack, "scaled-down-too-far");
+            await cliOk(stack, `restore ${file} --yes`);
+            await cliOk(stack, "etcdctl -- put after-restore yes");
+            assert.ok((await stack.destroy()).ok);
+
+            await assert.rejects(
+                typed(stack, printedKeepStep((await stack.preview()).text)),
+                /error: the Job .* choose which data to keep/,
+            );
+            const { next } = await diagnosed(stack, "other-cluster");
+            assert.match(next, /confirmKeptVolumes 0-\w+ &&/);
+            await typed(stack, next);
+            assert.equal(await read(stack, "after-restore"), "yes\n");
+            await diagnosed(stack, undefined);
+        }));
+});

@@ -1,0 +1,58 @@
+// The doctor's advice when root cannot log in, and when kept volumes wait for a decision.
+import assert from "node:assert/strict";
+
+import { diagnose } from "../../../cli/doctor/diagnose";
+import { member, view } from "../../support/unit/cli-view";
+
+const scripts = (version: string) => [
+    { kind: "ConfigMap", metadata: { name: "scripts", annotations: { "etcd-cluster/scripts-version": version } } },
+];
+
+describe("the doctor, when etcd rejects the root password", () => {
+    const RESET = /exec db-1 -c etcd -- \S+ -c 'echo volume >\S+inherited && kill/;
+
+    function advise(state: Record<string, string>, version = "6", joinExisting?: string) {
+        const rejected = { ...member(1, { status: "NOT READY\nreason-code: unready-password" }), isReady: false };
+        const seen = view([member(0), rejected], { state, objects: scripts(version) });
+        if (joinExisting) {
+            seen.statefulSet!.spec!.template.spec!.containers[0]!.env!.push({
+                name: "JOIN_EXISTING",
+                value: joinExisting,
+            });
+        }
+        return diagnose(seen, [])[0]!;
+    }
+
+    it("resets it if restored or kept data has never had a working password", () => {
+        assert.match(advise({ recovered: "0 nonce snapshot.db" }).next, RESET);
+        assert.match(advise({ kept: "identity id" }).next, RESET);
+    });
+
+    it("asks for the known password otherwise, and offers the reset", () => {
+        const { next, advice } = advise({ recovered: "0 nonce snapshot.db", "rolled-out": "hash" });
+        assert.match(next, /previousRootPassword/);
+        assert.match(advice!, RESET);
+    });
+
+    it("offers no reset that the pods cannot do, or that would change a joined cluster", () => {
+        for (const finding of [advise({ kept: "identity" }, "5"), advise({}, "6", "http://old:2379")]) {
+            assert.doesNotMatch(JSON.stringify(finding), /inherited/);
+        }
+    });
+});
+
+describe("the doctor, beside confirmed volumes that do not start", () => {
+    function next(field: string) {
+        const status = `REFUSED\nreason-code: refused-other-cluster ${field}`;
+        return diagnose(view([member(0, { status, hasQuorum: false, metrics: undefined })]), [])[0]!.next;
+    }
+
+    it("does not ask for the same confirmation again", () => {
+        assert.match(next("confirm=0-0a1b2c3d"), /confirmKeptVolumes 0-0a1b2c3d && pulumi up$/);
+        assert.match(next("missing=2"), /describe pod db-2$/);
+    });
+
+    it("prints no other text of a pod in a command", () => {
+        assert.doesNotMatch(next("confirm=$(id)") + next("missing=$(id)"), /\$\(id\)/);
+    });
+});
