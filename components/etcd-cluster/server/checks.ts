@@ -4,6 +4,9 @@ import { supportsV2 } from "../images/supported-versions";
 import { flagConflicts, flagProblem } from "./flag-checks";
 import { SIZING_KEYS, sizingWarnings } from "./sizing";
 
+/** An election may take twice this long, and a quorum has a minute to veto a recovery. */
+const LONG_ELECTION_MS = 10_000;
+
 export const SERVER_CHECKS: FeatureCheck[] = [
     conflict(["etcdFlags", "version", "image", "tls"], flagProblems),
     conflict(
@@ -26,6 +29,13 @@ export const SERVER_CHECKS: FeatureCheck[] = [
             !auth && enableV2 && "The program cannot turn off the v2 API's own auth. Unset enableV2, or leave auth on.",
     ),
     warning(SIZING_KEYS, sizingWarnings),
+    warning(["etcdFlags"], ({ etcdFlags }) => {
+        const timeout = Number(etcdFlags["election-timeout"]);
+        return (
+            timeout > LONG_ELECTION_MS &&
+            `etcdFlags.election-timeout is ${timeout}: when the leader fails, writes stop for up to ${Math.ceil(timeout / 500)} s, and the members report a lost quorum meanwhile. Wait at least that long before you start a recovery, or lower it to ${LONG_ELECTION_MS}.`
+        );
+    }),
     warning(
         ["enableV2"],
         ({ enableV2, layout }) =>

@@ -130,7 +130,7 @@ export const ALLOWED_FLAGS = new Map<string, Flag>([
         "bcrypt-cost": integer(4, 12, ", because each step doubles the time of a login"),
         "cipher-suites": CIPHERS,
         cors: NAMES,
-        "election-timeout": inMilliseconds(100, 10_000, ", which is the longest that the scripts wait for a response"),
+        "election-timeout": inMilliseconds(100, 50_000, ", etcd's maximum"),
         "enable-grpc-gateway": {
             check: isOneOf(["true"]),
             allowed: "true, because the scripts set the root password through the gateway",
@@ -138,7 +138,7 @@ export const ALLOWED_FLAGS = new Map<string, Flag>([
         "grpc-keepalive-interval": DURATION,
         "grpc-keepalive-min-time": DURATION,
         "grpc-keepalive-timeout": DURATION,
-        "heartbeat-interval": inMilliseconds(10, 2_000),
+        "heartbeat-interval": inMilliseconds(10, 10_000),
         "host-whitelist": HOSTS,
         "initial-election-tick-advance": BOOLEAN,
         "log-level": oneOf("debug", "info", "warn", "error"),

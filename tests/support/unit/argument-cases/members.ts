@@ -64,6 +64,7 @@ export const MEMBERS = {
         good: [
             {},
             { "heartbeat-interval": "500", "election-timeout": "5000" },
+            { "heartbeat-interval": "10000", "election-timeout": "50000" },
             { "snapshot-count": "50000", "max-request-bytes": "3145728", "max-txn-ops": "512", "log-level": "warn" },
             { "feature-gates": "InitialCorruptCheck=true,CompactHashCheck=true", "corrupt-check-time": "1h" },
             { "experimental-corrupt-check-time": "1h30m", metrics: "extensive", "tls-min-version": "TLS1.3" },
@@ -77,7 +78,7 @@ export const MEMBERS = {
             { "heartbeat-interval": "0" },
             { "heartbeat-interval": "250" },
             { "election-timeout": "499" },
-            { "election-timeout": "50000" },
+            { "election-timeout": "50001" },
             { "max-txn-ops": "1e3" },
             { "enable-pprof": "yes" },
             { "log-level": "trace" },
