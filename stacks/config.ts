@@ -11,22 +11,29 @@ import { EACH_SETTING } from "../components/etcd-cluster/features";
 import type { AnySetting } from "../components/etcd-cluster/config/setting";
 import { warnAboutConfig } from "./config-warnings";
 
+const SETTINGS = new Map<string, AnySetting>(EACH_SETTING);
+
 export function clusterArgs(config = new pulumi.Config()): EtcdClusterArgs {
     const prefix = `${config.name}:`;
-    const settings = new Map<string, AnySetting>(EACH_SETTING);
     // Unknown keys are passed on too, so that the component reports typos.
     const set = Object.keys(pulumi.runtime.allConfig())
         .filter((key) => key.startsWith(prefix))
         .map((key) => key.slice(prefix.length));
-    const keys = [...new Set([...settings.keys(), ...set])];
-    const entries = keys.map((key): [string, unknown] => {
-        // Secrets are read as plain values so that they can be validated. The component marks them as secret again.
-        const text = pulumi.runtime.getConfig(`${prefix}${key}`);
-        return [key, text === undefined || text === "" ? undefined : valueOf(text, settings.get(key))];
-    });
-    const args = normalized(Object.fromEntries(entries.filter(([, value]) => value !== undefined)));
+    const keys = [...new Set([...SETTINGS.keys(), ...set])];
+    // Secrets are read as plain values so that they can be validated. The component marks them as secret again.
+    const texts = keys.map((key) => [key, pulumi.runtime.getConfig(`${prefix}${key}`)] as const);
+    const args = argsOfConfig(Object.fromEntries(texts));
     warnAboutConfig(config.name, args);
     return args;
+}
+
+/** `texts` has the value of each key as the engine passes it. */
+export function argsOfConfig(texts: Record<string, string | undefined>): EtcdClusterArgs {
+    const entries = Object.entries(texts).map(([key, text]): [string, unknown] => [
+        key,
+        text === undefined || text === "" ? undefined : valueOf(text, SETTINGS.get(key)),
+    ]);
+    return normalized(Object.fromEntries(entries.filter(([, value]) => value !== undefined)));
 }
 
 /** Undefined for the placeholders that mean "not set" in Pulumi.yaml, such as 0, {} and []. */

@@ -10,6 +10,9 @@ export interface OldMember extends ListedMember {
     hasQuorum: boolean;
 }
 
+/** The snapshot of `migrate from`. The pods wait for a file of this name; see scripts/member/recovery/preflight.sh. */
+export const COPY_NAME = "migrate-from.db";
+
 type Addresses = Pick<ListedMember, "peerUrls" | "clientUrls">;
 
 const ASK = `get() { timeout 8 wget -Y off -q -O - "$1" 2>/dev/null; }

@@ -8,7 +8,7 @@ import { openItems } from "../doctor/checklist";
 import { advise } from "../doctor/accepted";
 import { readWarnings } from "../doctor/diagnose";
 import type { Finding } from "../doctor/finding";
-import { describeJoin } from "../doctor/old-members";
+import { describeCopy, describeJoin } from "../doctor/old-members";
 import { EXIT } from "../support/errors";
 import { print, type OutputOptions } from "../support/output";
 
@@ -22,7 +22,7 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
         print(
             options,
             { healthy: false, findings, archive, replacement },
-            [describe(findings), ...automatic].join("\n\n"),
+            [describe(findings), ...automatic, ...describeCopy(view)].join("\n\n"),
         );
         return EXIT.unhealthy;
     }
@@ -35,6 +35,7 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
     const lines = [
         `${cluster.name} in namespace ${cluster.namespace} is healthy.`,
         ...describeJoin(view),
+        ...describeCopy(view),
         ...(archive ? [describeArchive(archive)] : []),
         ...automatic,
         ...(checklist.length > 0 ? open : []),

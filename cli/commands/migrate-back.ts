@@ -6,6 +6,7 @@ import { succeeding } from "../cluster/kubectl";
 import { isOwnMember } from "../cluster/old-members";
 import { clusterOfStack, selectCluster } from "../cluster/select";
 import { joinedUrls, readView, type View } from "../cluster/view";
+import { requireSameObjects } from "../migration/binding";
 import { describeKeys } from "../migration/differences";
 import { setFrozen, withSource } from "../migration/freeze";
 import { leave, readJoined, stopJoining } from "../migration/leave";
@@ -13,6 +14,7 @@ import { forget, locate, readProgress, record, refuseIfProgressed, type Migratio
 import { readOwnAccess, saveOwnSnapshot, withEtcd } from "../migration/tunnel";
 import { withDifferences } from "../migration/verification";
 import { carryOut, type Plan, type Result } from "../plans/plan";
+import { requireProviderCluster } from "../procedures/provider";
 import { hasStack, Stack } from "../procedures/stack";
 import { afterFirstChange, NoCluster, Refusal } from "../support/errors";
 import { quoted, say } from "../support/output";
@@ -26,9 +28,14 @@ const LEAVING = [
 export async function migrateBack(options: ProcedureOptions): Promise<number> {
     const stack = hasStack() ? await Stack.select(options.stack) : undefined;
     const progress = stack && (await readProgress(stack));
-    return progress
-        ? undoMigration({ ...(await locate(stack, progress.source, options)), progress }, options)
-        : undoJoin(await (stack ? clusterOfStack(stack, options) : selectCluster(options, true)), options, stack);
+    if (progress) {
+        return undoMigration({ ...(await locate(stack, progress.source, options)), progress }, options);
+    }
+    if (!stack) {
+        return undoJoin(await selectCluster(options, true), options);
+    }
+    await requireProviderCluster(stack, options);
+    return undoJoin(await clusterOfStack(stack, options), options, stack);
 }
 
 /** The user has created this stack, so the user destroys it. */
@@ -76,9 +83,11 @@ async function undoMigration(migration: Migration, options: ProcedureOptions): P
             return { value: { finished: true }, text: "The migration's settings were removed." };
         });
     }
+    await requireSameObjects(migration);
     const plan = await planReturn(migration, await readAnyView(cluster));
     return carryOut(cluster, options, plan, async () => {
         await refuseIfProgressed(stack, progress);
+        await requireSameObjects(migration);
         await (progress.method === "join" ? undoJoining(migration) : undoCopy(migration)).catch(afterFirstChange());
         return destroy(migration);
     });
@@ -162,6 +171,9 @@ async function undoCopy(migration: Migration): Promise<void> {
             keepsVolumes: !snapshot && mayHaveWrites(migration, view),
         });
     }
+    // A copy that is down may come back, and an update would let a frozen one take writes again.
+    say("- stopping the new members");
+    await deleteAll(migration.cluster, "statefulsets,pods");
     await withSource(migration, (etcd) => setFrozen(etcd, false));
     say("- the old cluster takes writes again");
     await migration.stack.refresh();

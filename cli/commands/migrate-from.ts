@@ -2,12 +2,12 @@
 import type { KubernetesObject } from "@kubernetes/client-node";
 
 import { clusterOfStack } from "../cluster/select";
+import { requireSameObjects } from "../migration/binding";
 import { copy } from "../migration/copy";
 import { finish } from "../migration/finish";
 import { readOwnSettings } from "../migration/own-settings";
 import { printStep } from "../migration/print";
 import {
-    forget,
     locate,
     readProgress,
     record,
@@ -16,9 +16,10 @@ import {
     type Migration,
     type Progress,
 } from "../migration/progress";
-import { findOldAccess, readSource, type SourceName } from "../migration/source";
+import { findOldAccess, readSource, uidsOf, type SourceName } from "../migration/source";
+import { checkStorageClass } from "../migration/storage-class";
 import { describeTraffic, measureTraffic } from "../migration/traffic";
-import { NO_HELM_UPGRADE, planMigration } from "../plans/migration";
+import { NO_HELM_UPGRADE, OWN_SETTINGS_WIN, planMigration } from "../plans/migration";
 import { carryOut, type Plan, type Result } from "../plans/plan";
 import { hasStack, Stack } from "../procedures/stack";
 import { afterFirstChange, EXIT, Refusal } from "../support/errors";
@@ -39,17 +40,15 @@ export async function migrateFrom(source: SourceName, options: ProcedureOptions)
         throw new Refusal("the migration from another source is unfinished.", places.next);
     }
     const migration = { ...places, progress };
-    switch (progress.stage) {
-        case "configuring":
-        case "creating":
-            return resume(migration, options);
-        case "paused":
-        case "removing":
-            await clusterOfStack(stack, options);
-            return finish(migration, options);
-        default:
-            throw new Refusal("the return to the old cluster is unfinished.", places.back);
+    if (progress.stage === "returning" || progress.stage === "destroying") {
+        throw new Refusal("the return to the old cluster is unfinished.", places.back);
     }
+    await requireSameObjects(migration);
+    if (progress.stage === "configuring" || progress.stage === "creating") {
+        return resume(migration, options);
+    }
+    await clusterOfStack(stack, options);
+    return finish(migration, options);
 }
 
 async function begin(
@@ -75,26 +74,34 @@ async function begin(
         );
     }
     const source = await readSource(old);
-    const plan = planMigration(source, await readOwnSettings(stack), cluster.name, stackFlag(stack));
-    const { method, changes, copiesPassword, notCarriedOver } = plan;
+    const own = await readOwnSettings(stack);
+    const plan = planMigration(source, own, { name: cluster.name, stackFlag: stackFlag(stack) });
+    const { method, changes, copiesPassword, notCarriedOver, storageClass } = plan;
+    const storageWarning = await checkStorageClass(source, storageClass);
     const progress: Progress = {
         subject: "from",
         command: `migrate from ${name.namespace}/${name.name}`,
         source: name,
         clusterId: source.clusterIds[0]!,
+        sourceUids: [...uidsOf(source.statefulSet), ...uidsOf(source.claim)],
+        storageWarning,
         method,
         changes,
         copiesPassword,
         stage: "configuring",
     };
     const migration = { ...places, progress };
+    await previewSettings(migration);
     const apply = async () => {
         await refuseIfProgressed(stack);
+        await requireSameObjects(migration);
         await record(migration);
-        await configure(migration);
-        return create(migration).catch(afterFirstChange());
+        return configure(migration)
+            .then(() => create(migration))
+            .catch(afterFirstChange());
     };
-    return carryOut(cluster, options, plan, apply, { method, changes: Object.fromEntries(changes), notCarriedOver });
+    const shown = { ...plan, text: [...plan.text, ...(storageWarning ? [storageWarning] : [])] };
+    return carryOut(cluster, options, shown, apply, { method, changes: Object.fromEntries(changes), notCarriedOver });
 }
 
 function resume(migration: Migration, options: ProcedureOptions): Promise<number> {
@@ -112,27 +119,36 @@ function resume(migration: Migration, options: ProcedureOptions): Promise<number
     };
     return carryOut(cluster, options, plan, async () => {
         await refuseIfProgressed(stack, progress);
+        await requireSameObjects(migration);
         await (progress.stage === "configuring" ? configure(migration) : stack.refresh());
         return create(migration);
     });
 }
 
-/** If the preview refuses the settings, the config returns to what it was. */
-async function configure(migration: Migration): Promise<void> {
-    const { stack, old, progress } = migration;
-    say("- changing the stack's config, and running a preview");
+async function writeSettings(stack: Stack, { old, progress }: Migration): Promise<void> {
     await stack.change(progress.changes);
     if (progress.copiesPassword) {
         await stack.set("rootPassword", (await findOldAccess(old)).password!, "secret");
     }
-    const { status, stdout, stderr } = await stack.preview([]);
-    await refuseIfProgressed(stack, progress);
+}
+
+/** It runs before the plan is shown, so that a dry run accepts exactly what the real run accepts. */
+async function previewSettings(migration: Migration): Promise<void> {
+    say("- running a preview with the derived settings");
+    const { status, stdout, stderr } = await migration.stack.withConfigCopy(async (copy) => {
+        await writeSettings(copy, migration);
+        return copy.preview([]);
+    });
     if (status !== 0) {
-        await forget(migration);
-        throw new Refusal(
-            `${stdout}${stderr}\nThe preview refuses the settings, so they were reverted. Your own settings replace the derived ones.`,
-        );
+        throw new Refusal(`${stdout}${stderr}\nThe preview refuses the settings. ${OWN_SETTINGS_WIN}`);
     }
+}
+
+async function configure(migration: Migration): Promise<void> {
+    const { stack, progress } = migration;
+    say("- changing the stack's config");
+    await writeSettings(stack, migration);
+    await refuseIfProgressed(stack, progress);
     await record(migration, { stage: "creating" });
 }
 

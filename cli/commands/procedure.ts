@@ -5,6 +5,7 @@ import { readView } from "../cluster/view";
 import { appliedSettings } from "../procedures/applied";
 import { findOwnSecret, rotateOwnSecret } from "../procedures/own-secret";
 import { diffSettings, type Procedure } from "../procedures/procedure";
+import { requireProviderCluster } from "../procedures/provider";
 import { runProcedure } from "../procedures/run";
 import { hasStack, Stack } from "../procedures/stack";
 import type { SafetyOptions } from "../plans/plan";
@@ -17,6 +18,9 @@ export interface ProcedureOptions extends SafetyOptions, Selection {
 
 export async function perform(procedure: Procedure, options: ProcedureOptions): Promise<number> {
     const stack = options.print || !hasStack() ? undefined : await Stack.select(options.stack);
+    if (stack) {
+        await requireProviderCluster(stack, options);
+    }
     const cluster = stack ? await clusterOfStack(stack, options) : await selectCluster(options, !options.print);
     if (procedure.subject === "root-password") {
         const view = await readView(cluster);

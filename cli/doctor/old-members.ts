@@ -1,5 +1,7 @@
-/** The findings about the members of a cluster that this one has joined. */
-import { joinedUrls, type View } from "../cluster/view";
+/** The findings about the members of a cluster that this one has joined or copied. */
+import { RECOVER_FROM } from "../../components/etcd-cluster/names";
+import { COPY_NAME } from "../cluster/old-members";
+import { findObject, joinedUrls, type View } from "../cluster/view";
 import { printable } from "../support/output";
 import { SAFE, type Finding, type Found } from "./finding";
 
@@ -37,3 +39,15 @@ export const describeJoin = ({ oldMembers = [] }: View): string[] =>
               `A join is unfinished. The old members still serve: ${printable(oldMembers.map(({ name }) => name).join(", "))}.`,
               `If etcd-cluster migrate from began it, run that again once the applications have moved. Otherwise see ${MANUAL}.`,
           ];
+
+/** The request stays until `migrate from` has finished, and the source is frozen before its snapshot is restored. */
+export function describeCopy(view: View): string[] {
+    const { annotations } = findObject(view, "ConfigMap", view.cluster.names.recoveryRequest)?.metadata ?? {};
+    const request = annotations?.[RECOVER_FROM];
+    return request?.endsWith(` ${COPY_NAME}`) && request === view.state?.recovered
+        ? [
+              "A copy of etcd-cluster migrate from is unfinished. The old cluster's writes are stopped, so its clients are down until they have moved.",
+              "Move them, and run that command again in the stack's directory. To return to the old cluster instead, run etcd-cluster migrate back there.",
+          ]
+        : [];
+}

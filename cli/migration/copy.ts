@@ -4,34 +4,42 @@ import { setTimeout as sleep } from "timers/promises";
 
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
+import { COPY_NAME } from "../cluster/old-members";
 import { DATA_ROOT } from "../cluster/pod-report";
 import { memberAt, readView, type View } from "../cluster/view";
 import { upload } from "../commands/snapshot";
 import { Refusal } from "../support/errors";
 import { say } from "../support/output";
+import { alarmProblems } from "./chart-changes";
 import { isFrozen, setFrozen, withSource } from "./freeze";
-import { alarmProblems } from "./method";
 import { readProgress, record, type Migration } from "./progress";
-import { COPY_NAME } from "./settings";
-import { readStatefulSet } from "./source";
+import { readPods, readStatefulSet } from "./source";
 import { downloadSnapshot } from "./tunnel";
-import { verifyCopy } from "./verification";
+import { OutdatedCopy, verifyCopy } from "./verification";
 
 const POLL_MS = 3000;
 
-/** Returns what it has verified, as lines for the user. After a failure, the source takes writes again. */
+/** The pod restores the file by itself once it has arrived. The file is deleted only after that, so it is checked first. */
+const HAS_NO_COPY = `cd ${DATA_ROOT} && ls >/dev/null && [ ! -e ${COPY_NAME} ] && [ ! -e restoring ] && [ ! -e default.etcd ]`;
+
+const HAS_PASSWORD = `. /scripts/lib/env.sh && grep -qs . "$PASSWORD_FILE" && exit
+echo "its Secret has no password in the key $PASSWORD_KEY. Correct rootPasswordSecretKey or the Secret." >&2; exit 1`;
+
+/** Returns what it has verified, as lines for the user. */
 export async function copy(migration: Migration): Promise<string[]> {
     const { cluster, stack, progress, back } = migration;
-    let mustResume = await withSource(migration, isFrozen);
-    if (progress.frozen && !mustResume) {
+    const wasFrozen = await withSource(migration, isFrozen);
+    if (progress.frozen && !wasFrozen) {
         throw new Refusal("the old cluster has taken writes again, so the copy is outdated. Start over.", back);
     }
     let hasEnded = false;
     const update = stack.up([]).finally(() => (hasEnded = true));
+    let freezer: Freezer = wasFrozen ? "earlier run" : "nobody";
     try {
         const view = await awaitPods(migration, () => hasEnded);
         if (!view.members.some(({ report }) => report!.hasData)) {
-            mustResume = true;
+            await checkBeforeFreezing(migration);
+            freezer = wasFrozen ? "earlier run" : "this run";
             await transfer(migration, view);
         }
         // The rollout gives up on a snapshot that takes over ten minutes.
@@ -46,13 +54,44 @@ export async function copy(migration: Migration): Promise<string[]> {
         return await verifyCopy(migration);
     } catch (error) {
         const cause = error instanceof Refusal ? error.reason : (error as Error).message;
-        const outcome = mustResume ? await resumeWrites(migration) : "The old cluster's writes were not stopped.";
-        await (!hasEnded && failRollout(cluster));
+        const outcome = error instanceof OutdatedCopy ? startOver(migration) : await afterFailure(migration, freezer);
+        if (!hasEnded) {
+            await failRollout(cluster);
+        }
         await update;
-        throw new Error(
-            `${cause}\n${outcome}\nFix the cause, and run: ${progress.frozen ? `${back} && ` : ""}${migration.next}`,
-        );
+        throw new Error(`${cause}\n${outcome}`);
     }
+}
+
+/** Who has stopped the source's writes. */
+type Freezer = "nobody" | "earlier run" | "this run";
+
+const startOver = ({ back, next }: Migration): string =>
+    `Do not move the applications. To return to the old cluster and start over, run: ${back} && ${next}`;
+
+/**
+ * Lets the source take writes again only if no copy can exist. Applications may use the new members as soon as those serve, and a
+ * client that only renews a lease leaves no trace.
+ */
+async function afterFailure(migration: Migration, freezer: Freezer): Promise<string> {
+    const { cluster, stack, progress, back, next } = migration;
+    const retry = `Fix the cause, and run: ${next}`;
+    if (freezer === "nobody") {
+        return `The old cluster's writes were not stopped.\n${retry}`;
+    }
+    const giveUp = `To return to the old cluster instead: ${back}`;
+    if (freezer === "earlier run" || (await cluster.shell(`${cluster.name}-0`, HAS_NO_COPY)).status !== 0) {
+        return `THE OLD CLUSTER'S WRITES STAY STOPPED, because the new cluster may be taking writes.\n${retry}\n${giveUp}`;
+    }
+    try {
+        if ((await readProgress(stack))?.stage !== "creating") {
+            return "Another command has continued the migration.";
+        }
+        await withSource(migration, (etcd) => setFrozen(etcd, false));
+    } catch {
+        return `THE OLD CLUSTER'S WRITES MAY STILL BE STOPPED.\n${retry}\n${giveUp}`;
+    }
+    return `The old cluster takes writes again.\nFix the cause, and run: ${progress.frozen ? `${back} && ` : ""}${next}`;
 }
 
 /** It would wait ten minutes for the snapshot. The next update replaces a failed Job. */
@@ -75,12 +114,18 @@ async function awaitPods({ cluster }: Migration, hasEnded: () => boolean): Promi
     }
 }
 
-async function transfer(migration: Migration, view: View): Promise<void> {
-    const { cluster, old, progress, back } = migration;
-    const [problem] = alarmProblems(await readStatefulSet(old));
+/** What would otherwise fail only once the outage has begun. */
+async function checkBeforeFreezing({ cluster, old }: Migration): Promise<void> {
+    const statefulSet = await readStatefulSet(old);
+    const [problem] = alarmProblems({ statefulSet, pods: await readPods(old, statefulSet) });
     if (problem) {
         throw new Error(`${old.name} has changed. ${problem}`);
     }
+    await succeeding(cluster.shell(`${cluster.name}-0`, HAS_PASSWORD), "use the new cluster's root password");
+}
+
+async function transfer(migration: Migration, view: View): Promise<void> {
+    const { cluster, old, progress, back } = migration;
     // A temporary directory may be in memory. After a kill, the next run replaces this file.
     const file = `${cluster.namespace}-${cluster.name}-${COPY_NAME}`;
     try {
@@ -90,26 +135,14 @@ async function transfer(migration: Migration, view: View): Promise<void> {
         const snapshot = await withSource(migration, async (etcd) => {
             await setFrozen(etcd, true);
             const { revision } = await etcd.position();
-            const { authRevision } = await etcd.call("Auth/AuthStatus");
+            const { authRevision, enabled: hasAuth } = await etcd.call("Auth/AuthStatus");
             const saved = await downloadSnapshot(etcd, file);
             // The pod may be restoring the upload of an earlier run.
-            await record(migration, { frozen: progress.frozen ?? { revision, authRevision } });
+            await record(migration, { frozen: progress.frozen ?? { revision, authRevision, hasAuth } });
             return saved;
         });
         await upload(cluster, memberAt(view, 0), file, snapshot, COPY_NAME);
     } finally {
         fs.rmSync(file, { force: true });
-    }
-}
-
-async function resumeWrites(migration: Migration): Promise<string> {
-    try {
-        if ((await readProgress(migration.stack))?.stage !== "creating") {
-            return "Another command has continued the migration.";
-        }
-        await withSource(migration, (etcd) => setFrozen(etcd, false));
-        return "The old cluster takes writes again.";
-    } catch {
-        return `THE OLD CLUSTER'S WRITES MAY STILL BE STOPPED. To resume them: ${migration.back}`;
     }
 }

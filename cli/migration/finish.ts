@@ -1,15 +1,14 @@
 /** The second half of `migrate from`, after the applications have moved. */
-import type { V1StatefulSet } from "@kubernetes/client-node";
-
 import { isHealthy } from "../cluster/evidence";
 import { readView, desiredReplicas, memberVariable, type View } from "../cluster/view";
 import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/plan";
 import { PROGRESS_KEY } from "../procedures/run";
 import { afterFirstChange, Refusal } from "../support/errors";
-import { quoted, say } from "../support/output";
+import { say } from "../support/output";
+import { readBoundSource } from "./binding";
+import { volumeProblems } from "./chart-changes";
 import { deleteUnchanged } from "./differences";
 import { findLateChanges, type LateChanges } from "./verification";
-import { volumeProblems } from "./method";
 import { record, refuseIfProgressed, type Migration } from "./progress";
 import { failIfScaledUp, removeOldMembers } from "./removal";
 import { TEMPORARY_KEYS } from "./settings";
@@ -20,13 +19,10 @@ import { readOwnAccess, saveOwnSnapshot, withEtcd } from "./tunnel";
 export async function finish(migration: Migration, options: SafetyOptions): Promise<number> {
     const { cluster, old, progress, stack } = migration;
     const view = await readView(cluster);
-    const statefulSet = await old.get<V1StatefulSet>("statefulset", old.name);
-    if (statefulSet && volumeProblems(statefulSet).length > 0) {
-        const patch = JSON.stringify({ spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: "Retain" } } });
-        throw new Refusal(
-            `scaling ${old.name} down would delete its volumes.`,
-            old.kubectlCommand(`patch statefulset ${old.name} -p ${quoted(patch)}`),
-        );
+    const statefulSet = await readBoundSource(migration);
+    const [problem] = statefulSet ? volumeProblems(old, statefulSet) : [];
+    if (problem) {
+        throw new Refusal(`${old.name} has changed. ${problem}`);
     }
     const isFirstRun = progress.stage === "paused";
     if (isFirstRun && !(view.membership && view.members.every(isHealthy))) {
@@ -108,6 +104,7 @@ async function complete(migration: Migration, view: View): Promise<Result> {
     await failIfScaledUp(migration, 0);
     await stack.change([[PROGRESS_KEY, undefined]]);
     const steps = [
+        ...(progress.storageWarning ? [progress.storageWarning] : []),
         `Remove the chart from your deployment, so that nothing starts ${old.name} again. Delete its PVCs once you no longer need them.`,
         ...(memberVariable(view, "TLS_DIR") ? [] : [`Turn on TLS: ${cluster.command("migrate tls generated")}`]),
         "Enable backups: see docs/backups.md, 'Enable backups'.",

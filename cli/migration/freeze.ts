@@ -2,6 +2,7 @@
 import type { Connection } from "../../archiver/etcd/connection";
 import { isRollbackAlarm } from "../cluster/membership";
 import { Refusal } from "../support/errors";
+import { readBoundSource } from "./binding";
 import type { Migration } from "./progress";
 import { findOldAccess } from "./source";
 import { withEtcd } from "./tunnel";
@@ -18,7 +19,9 @@ export async function setFrozen(etcd: Connection, frozen: boolean): Promise<void
 }
 
 /** A chart whose volumes were lost starts again empty, under the same cluster ID. Its missing keys are no deletions. */
-export async function withSource<T>({ old, progress }: Migration, work: (etcd: Connection) => Promise<T>): Promise<T> {
+export async function withSource<T>(migration: Migration, work: (etcd: Connection) => Promise<T>): Promise<T> {
+    const { old, progress } = migration;
+    await readBoundSource(migration);
     return withEtcd(await findOldAccess(old), async (etcd) => {
         const { clusterId, revision } = await etcd.position();
         if (clusterId !== progress.clusterId || revision < (progress.frozen?.revision ?? 0)) {

@@ -12,13 +12,3 @@ export async function findEndedLeases(source: Connection, keys: KeyValue[]): Pro
     }
     return ids;
 }
-
-export async function revokeLeases(target: Connection, ids: Set<string>): Promise<void> {
-    for (const id of ids) {
-        await target.call("Lease/LeaseRevoke", { id }).catch((error: Error) => {
-            if (!error.message.includes("lease not found")) {
-                throw error;
-            }
-        });
-    }
-}

@@ -1,6 +1,5 @@
 /** The settings that the user has chosen. `pulumi config` shows the project's defaults as if they were set. */
 import * as fs from "fs";
-import * as path from "path";
 
 import { parse } from "yaml";
 
@@ -15,10 +14,8 @@ function readConfigBlock(file: string): Record<string, { default?: unknown } | n
 
 /** It includes secrets. A value from an ESC environment counts unless it equals the default. */
 export async function readOwnSettings(stack: Stack): Promise<OwnSettings> {
-    const project = findProject()!;
-    const stackFile = path.join(path.dirname(project), `Pulumi.${stack.name!.split("/").at(-1)}.yaml`);
-    const written = Object.keys(readConfigBlock(process.env.PULUMI_OPTION_CONFIG_FILE ?? stackFile));
-    const declared = readConfigBlock(project);
+    const written = Object.keys(readConfigBlock(stack.configFile));
+    const declared = readConfigBlock(findProject()!);
     const isOwn = ([key, value = ""]: [string, string | undefined]) => {
         const fallback = declared[key]?.default;
         const isDefault = value === fallback || value === JSON.stringify(fallback);

@@ -2,6 +2,7 @@
 import type { Cluster, Selection } from "../cluster/cluster";
 import { findCluster } from "../cluster/select";
 import type { Change } from "../procedures/procedure";
+import { requireProviderCluster } from "../procedures/provider";
 import { PROGRESS_KEY } from "../procedures/run";
 import type { Stack } from "../procedures/stack";
 import { Refusal, UsageError } from "../support/errors";
@@ -14,15 +15,19 @@ export interface Progress {
     subject: "from";
     command: string;
     source: SourceName;
-    /** The ID of the source's etcd cluster. */
+    /** The ID of the source's etcd cluster. The chart derives it from names, so another installation may have it too. */
     clusterId: string;
+    /** The UIDs of the source's StatefulSet and first PVC; see binding.ts. Version 0.4.0 records none. */
+    sourceUids?: string[];
+    /** What removing the chart may delete, for the last step. */
+    storageWarning?: string;
     method: Method;
     changes: Change[];
     copiesPassword: boolean;
     /** `migrate back` leads from the first three to the last two. */
     stage: "configuring" | "creating" | "paused" | "removing" | "returning" | "destroying";
     /** The source's revisions once its writes had stopped. Set before the snapshot is uploaded. */
-    frozen?: { revision: number; authRevision: string };
+    frozen?: { revision: number; authRevision: string; hasAuth?: boolean };
     /** The file that was saved before the first old member was removed, or before a copy was given up. */
     snapshot?: string;
     /** Set if the PVCs of a copy that was given up may hold the only trace of some writes. */
@@ -34,6 +39,8 @@ export interface Migration {
     cluster: Cluster;
     /** The chart's StatefulSet. */
     old: Cluster;
+    /** The ID of the Kubernetes cluster that both kubectl and the provider use. */
+    kubernetesId?: string;
     progress: Progress;
     /** The command lines that continue and undo it. */
     next: string;
@@ -96,11 +103,13 @@ export async function locate(
             );
         }
     }
+    const provided = await requireProviderCluster(stack, selection);
     const { kubeconfig } = selection;
     const cluster = await findCluster({ kubeconfig, ...place });
     return {
         stack,
         cluster,
+        kubernetesId: provided?.id,
         old: await findCluster({ kubeconfig, ...place, ...source }),
         next: cluster.command(`migrate from ${source.namespace}/${source.name}${flag}`),
         back: cluster.command(`migrate back${flag}`),

@@ -1,8 +1,6 @@
 /** Stops the old members and removes them, one at a time. Each step follows from the cluster's state, so it can be repeated. */
 import { setTimeout as sleep } from "timers/promises";
 
-import type { V1StatefulSet } from "@kubernetes/client-node";
-
 import type { Cluster } from "../cluster/cluster";
 import { isHealthy, isLeaving } from "../cluster/evidence";
 import { succeeding } from "../cluster/kubectl";
@@ -11,7 +9,8 @@ import type { OldMember } from "../cluster/old-members";
 import { readView, type View } from "../cluster/view";
 import { awaitView } from "../cluster/wait";
 import { say } from "../support/output";
-import { volumeProblems } from "./method";
+import { readBoundSource } from "./binding";
+import { volumeProblems } from "./chart-changes";
 import type { Migration } from "./progress";
 
 const STOP_MINUTES = 10;
@@ -19,11 +18,12 @@ const POLL_MS = 1000;
 const REMOVAL_ATTEMPTS = 10;
 
 /** A StatefulSet that was deleted has none. */
-const readReplicas = async (old: Cluster): Promise<number> =>
-    (await old.get<V1StatefulSet>("statefulset", old.name))?.spec?.replicas ?? 0;
+const readReplicas = async (migration: Migration): Promise<number> =>
+    (await readBoundSource(migration))?.spec?.replicas ?? 0;
 
-export async function failIfScaledUp({ old, next }: Migration, expected: number): Promise<void> {
-    const replicas = await readReplicas(old);
+export async function failIfScaledUp(migration: Migration, expected: number): Promise<void> {
+    const { old, next } = migration;
+    const replicas = await readReplicas(migration);
     if (replicas > expected) {
         throw new Error(
             `${old.name} was scaled back up to ${replicas}, probably by Argo CD, Flux or another controller. Suspend that, and run: ${next}`,
@@ -34,7 +34,10 @@ export async function failIfScaledUp({ old, next }: Migration, expected: number)
 export async function removeOldMembers(migration: Migration): Promise<void> {
     const { cluster, old, progress } = migration;
     const listed = (await readView(cluster)).oldMembers ?? [];
-    const count = Math.max(await readReplicas(old), ...listed.map((member) => (oldOrdinal(old, member) ?? -1) + 1));
+    const count = Math.max(
+        await readReplicas(migration),
+        ...listed.map((member) => (oldOrdinal(old, member) ?? -1) + 1),
+    );
     for (let ordinal = count - 1; ordinal >= 0; ordinal--) {
         await disrupt(cluster, "migrate from", (view) => {
             if (!view.membership || view.members.some((member) => !isHealthy(member) || isLeaving(member))) {
@@ -101,11 +104,11 @@ export async function removeMember(cluster: Cluster, pod: string, id: string, ..
 
 async function stopPod(migration: Migration, ordinal: number): Promise<void> {
     const { old, next } = migration;
-    const statefulSet = await old.get<V1StatefulSet>("statefulset", old.name);
+    const statefulSet = await readBoundSource(migration);
     if (statefulSet && statefulSet.spec!.replicas! > ordinal) {
-        const [problem] = volumeProblems(statefulSet);
+        const [problem] = volumeProblems(old, statefulSet);
         if (problem) {
-            throw new Error(`${old.name} has changed. ${problem} Then run: ${next}`);
+            throw new Error(`${old.name} has changed. ${problem} && ${next}`);
         }
         const flags = [`--current-replicas=${ordinal + 1}`, `--replicas=${ordinal}`];
         await succeeding(old.kubectl.run(["scale", "statefulset", old.name, ...flags]), `scale ${old.name}`);

@@ -1,18 +1,15 @@
 /** Translates the source's configuration into this program's settings. */
-import { canonicalSize, parseQuantity } from "../../components/etcd-cluster/config/quantity";
 import { millisecondsIn } from "../../components/etcd-cluster/config/spelling/durations";
 import { TESTED_VERSIONS } from "../../components/etcd-cluster/images/supported-versions";
-import { flagProblem } from "../../components/etcd-cluster/server/flag-checks";
-import { requiresTls } from "../../components/etcd-cluster/server/flags-tls";
-import { formatMi, volumeSizeFor } from "../../components/etcd-cluster/storage/database-quota";
-import { directUrl } from "../cluster/old-members";
+import { flagConflicts, flagProblem } from "../../components/etcd-cluster/server/flag-checks";
+import { COPY_NAME, directUrl } from "../cluster/old-members";
 import { minorVersion, type Method } from "./method";
-import { etcdContainer, type Source } from "./source";
+import type { OwnSettings } from "./own-settings";
+import { derivePlacement } from "./placement";
+import { deriveSizes } from "./sizes";
+import { etcdContainer, podNames, type Source } from "./source";
 
-export type Derived = Record<string, string | number | boolean | string[] | Record<string, string> | undefined>;
-
-/** The pods wait for a snapshot of this name; see scripts/member/recovery/preflight.sh. */
-export const COPY_NAME = "migrate-from.db";
+export type Derived = Record<string, string | number | boolean | object | undefined>;
 
 /** These are set only until the old members are gone. */
 export const TEMPORARY_KEYS = ["joinExisting", "recoverFrom", "recoverSnapshot"];
@@ -26,29 +23,28 @@ const NO_FLAG = [
 ];
 
 const MINUTE_MS = 60_000;
-const roundedSize = (bytes: number): string => canonicalSize(formatMi(bytes, Math.ceil));
 const hasClientTls = ({ variables }: Source): boolean => variables.ETCD_LISTEN_CLIENT_URLS!.includes("https:");
 
-export function deriveSettings(source: Source, method: Method): Derived {
-    const { variables, claim, quota, members } = source;
+export function deriveSettings(source: Source, method: Method, own: OwnSettings): Derived {
+    const { statefulSet, variables, claim, members } = source;
     const urls = members.map(directUrl).sort();
-    const volume = parseQuantity(claim?.spec?.resources?.requests?.storage ?? "0") ?? 0;
-    const domain = /\.svc\.(.+):\d+$/.exec(urls[0]!)?.[1];
+    const domain = urls.map((url) => /\.svc\.(.+):\d+$/.exec(url)?.[1]).find(Boolean);
+    // A join ends with a rolling restart, which needs three members to keep a quorum.
+    const replicas = Math.max(method === "join" ? 3 : 1, podNames(statefulSet).length);
     // A trusted CA alone makes etcd require client certificates.
     const needsCertificates = variables.ETCD_CLIENT_CERT_AUTH === "true" || Boolean(variables.ETCD_TRUSTED_CA_FILE);
     return {
         version: TESTED_VERSIONS[minorVersion(source.versions[0]!)],
-        // A join ends with a rolling restart, which needs three members to keep a quorum.
-        replicas: method === "join" ? Math.max(3, members.length) : members.length,
-        storageSize: roundedSize(Math.max(volume, volumeSizeFor(quota))),
+        replicas,
+        ...deriveSizes(source, own),
         storageClass: claim?.spec?.storageClassName || undefined,
-        quotaBackendBytes: roundedSize(quota),
         autoCompaction: deriveCompaction(source),
         auth: source.hasAuth,
         ...deriveTokens(source),
         tls: hasClientTls(source) ? "generated" : "off",
         tlsClientAuth: (hasClientTls(source) && needsCertificates) || undefined,
         clusterDomain: domain === "cluster.local" ? undefined : domain,
+        ...derivePlacement(statefulSet, Number(own.replicas ?? replicas)).settings,
         ...(method === "join" ? { joinExisting: urls } : { recoverFrom: 0, recoverSnapshot: COPY_NAME }),
     };
 }
@@ -73,42 +69,41 @@ function deriveTokens({ variables: { ETCD_AUTH_TOKEN: token = "", ETCD_AUTH_TOKE
 }
 
 /** The flags that this etcd version takes, and the names of the other variables. Their values may be secret. */
-export function deriveFlags(source: Source, version: string): { flags: Record<string, string>; dropped: string[] } {
-    const flags: Record<string, string> = {};
-    const dropped: string[] = [];
-    for (const [variable, value] of Object.entries(source.variables).sort()) {
-        if (!variable.startsWith("ETCD_") || !value || NO_FLAG.some((pattern) => pattern.test(variable))) {
-            continue;
-        }
-        const flag = variable.slice("ETCD_".length).toLowerCase().replaceAll("_", "-");
-        if (flagProblem(flag, value, version) !== undefined || (requiresTls(flag) && !hasClientTls(source))) {
-            dropped.push(variable);
-        } else {
-            flags[flag] = value;
-        }
+export function deriveFlags(
+    source: Source,
+    version: string,
+    hasTls: boolean,
+): { flags: Record<string, string>; dropped: string[] } {
+    const variables = Object.entries(source.variables)
+        .sort()
+        .filter(([name, value]) => name.startsWith("ETCD_") && value && !NO_FLAG.some((pattern) => pattern.test(name)));
+    const flagOf = (variable: string) => variable.slice("ETCD_".length).toLowerCase().replaceAll("_", "-");
+    const flags = Object.fromEntries(
+        variables
+            .map(([variable, value]): [string, string] => [flagOf(variable), value!])
+            .filter(([flag, value]) => flagProblem(flag, value, version) === undefined),
+    );
+    // A flag may be valid only together with one that was dropped.
+    for (let found = flagConflicts(flags, hasTls); found[0]; found = flagConflicts(flags, hasTls)) {
+        delete flags[found[0][0]];
     }
-    return { flags, dropped };
+    return {
+        flags,
+        dropped: variables.map(([variable]) => variable).filter((variable) => !(flagOf(variable) in flags)),
+    };
 }
 
 /** Each item names the setting that replaces it. */
-export function leftBehind(source: Source, method: Method): string[] {
+export function leftBehind(source: Source, method: Method, replicas: number): string[] {
     const { statefulSet, variables, members } = source;
     const pod = statefulSet.spec!.template.spec!;
     const { requests, limits } = etcdContainer(statefulSet)!.resources ?? {};
-    const placement = [
-        "affinity",
-        "nodeSelector",
-        "tolerations",
-        "topologySpreadConstraints",
-        "priorityClassName",
-    ] as const;
-    const fields = [...placement, "imagePullSecrets" as const].filter((field) => pod[field] !== undefined);
     const containers = [...(pod.initContainers ?? []), ...pod.containers].filter(({ name }) => name !== "etcd");
     return [
         "Services, NetworkPolicies and monitoring (clientServiceType, clientNamespaces, monitoring)",
         "the image, labels, annotations and extra volumes (imageRegistry, podLabels, podAnnotations, pod)",
         (requests ?? limits) && "CPU and memory (resources)",
-        fields.length > 0 && `the pods' ${fields.join(", ")}`,
+        ...derivePlacement(statefulSet, replicas).dropped,
         containers.length > 0 && `the containers ${containers.map(({ name }) => name).join(", ")} (pod)`,
         variables.GOMAXPROCS !== undefined && "GOMAXPROCS (pod)",
         source.claim?.spec?.selector && "the volumes' selector (storageSelector)",

@@ -1,10 +1,17 @@
 /** Reads a running cluster of the Bitnami chart, from its StatefulSet, its pods and its members. It changes nothing. */
-import type { V1Container, V1PersistentVolumeClaim, V1StatefulSet } from "@kubernetes/client-node";
+import type {
+    KubernetesObject,
+    V1Container,
+    V1PersistentVolumeClaim,
+    V1Pod,
+    V1StatefulSet,
+} from "@kubernetes/client-node";
 
 import type { Responses } from "../../archiver/etcd/messages";
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
 import { isRollbackAlarm } from "../cluster/membership";
+import { isReady } from "../cluster/pods";
 import { Refusal } from "../support/errors";
 import { printable } from "../support/output";
 import { fetchMetrics, withEtcd, type Access } from "./tunnel";
@@ -15,15 +22,20 @@ export interface SourceName {
 }
 
 export interface Source {
+    cluster: Cluster;
     statefulSet: V1StatefulSet;
+    /** The pods that exist. They may still have an earlier template. */
+    pods: V1Pod[];
+    /** The names of the pods that are neither Ready nor answer. */
+    down: string[];
     claim?: V1PersistentVolumeClaim;
-    /** The environment of the first pod. It may hold secrets. */
+    /** The environment of the first pod that serves. It may hold secrets. */
     variables: Record<string, string | undefined>;
     /** Whether etcd has flags or a configuration file, which the environment does not show. */
     hasArguments: boolean;
     password?: string;
     members: Responses["Cluster/MemberList"]["members"];
-    /** One for each pod. */
+    /** One for each pod that serves. */
     versions: string[];
     clusterIds: string[];
     hasAuth: boolean;
@@ -52,15 +64,30 @@ export const etcdContainer = ({ spec }: V1StatefulSet): V1Container | undefined 
 export const podNames = ({ metadata, spec }: V1StatefulSet): string[] =>
     Array.from({ length: spec?.replicas ?? 0 }, (_, ordinal) => `${metadata!.name}-${ordinal}`);
 
+export const uidsOf = (object?: KubernetesObject): string[] => (object?.metadata?.uid ? [object.metadata.uid] : []);
+
+export const readFirstClaim = (old: Cluster): Promise<V1PersistentVolumeClaim | undefined> =>
+    old.get("persistentvolumeclaim", `data-${old.name}-0`);
+
+export async function readPods(old: Cluster, statefulSet: V1StatefulSet): Promise<V1Pod[]> {
+    const pods = await Promise.all(podNames(statefulSet).map((name) => old.get<V1Pod>("pod", name)));
+    return pods.filter((pod) => pod !== undefined);
+}
+
 export async function readStatefulSet(old: Cluster): Promise<V1StatefulSet> {
-    const statefulSet = await old.get<V1StatefulSet>("statefulset", old.name);
-    if (!statefulSet) {
-        throw new Refusal(
-            `namespace ${old.namespace} has no StatefulSet ${old.name}.`,
-            old.kubectlCommand("get statefulsets"),
-        );
+    const { namespace, name } = old;
+    const statefulSet = await old.get<V1StatefulSet>("statefulset", name).catch((error: Error) => {
+        // Kubernetes does not tell a user with namespace permissions whether another namespace exists.
+        const advice = `Check that the chart is in a namespace named ${namespace}, and that you have permissions there.`;
+        throw /\(Forbidden\)/.test(error.message) ? new Error(`${error.message}\n${advice}`) : error;
+    });
+    if (statefulSet) {
+        return statefulSet;
     }
-    return statefulSet;
+    if (!(await old.get("namespace", namespace).catch(() => "unknown"))) {
+        throw new Refusal(`the namespace ${namespace} does not exist.`, old.kubectlCommand("get statefulsets -A"));
+    }
+    throw new Refusal(`namespace ${namespace} has no StatefulSet ${name}.`, old.kubectlCommand("get statefulsets"));
 }
 
 export async function readOldPod(
@@ -105,48 +132,59 @@ export async function readSource(old: Cluster): Promise<Source> {
             `${old.name} is not from the Bitnami chart: it has no container etcd with the chart's variables. ${WITH_CONFIG_KEYS}`,
         );
     }
-    const pods = await Promise.all(podNames(statefulSet).map((pod) => inspect(old, pod)));
-    if (!pods[0]) {
+    const names = podNames(statefulSet);
+    if (names.length === 0) {
         throw new Refusal(`${old.name} is scaled to 0. Start its members first.`);
     }
+    const pods = await readPods(old, statefulSet);
+    const results = await Promise.all(names.map((name) => inspect(old, name).catch((error: Error) => error)));
+    const serving = results.filter((result): result is Inspection => !(result instanceof Error));
+    const down = names.filter((_, ordinal) => results[ordinal] instanceof Error);
+    // A Ready pod gets clients, and may have started a cluster of its own.
+    const unknown = down.find(
+        (name) => serving.length === 0 || pods.some((pod) => pod.metadata?.name === name && isReady(pod)),
+    );
+    if (unknown !== undefined) {
+        throw new Refusal(
+            `cannot inspect ${unknown}: ${printable((results[names.indexOf(unknown)] as Error).message)}. A quorum and every Ready pod must serve with etcd 3.5 or later, and accept the root password in its pod. You need the permissions pods/exec and pods/portforward there.`,
+            old.kubectlCommand(`logs ${unknown} -c etcd --tail=20`),
+        );
+    }
     return {
-        ...pods[0].facts,
+        ...serving[0]!.facts,
+        cluster: old,
         statefulSet,
-        claim: await old.get("persistentvolumeclaim", `data-${old.name}-0`),
-        versions: pods.map(({ version }) => version),
-        clusterIds: pods.map(({ clusterId }) => clusterId),
+        pods,
+        down,
+        claim: await readFirstClaim(old),
+        versions: serving.map(({ version }) => version),
+        clusterIds: serving.map(({ clusterId }) => clusterId),
     };
 }
 
 interface Inspection {
     version: string;
     clusterId: string;
-    facts: Omit<Source, "statefulSet" | "versions" | "clusterIds">;
+    facts: Omit<Source, "cluster" | "statefulSet" | "pods" | "down" | "versions" | "clusterIds">;
 }
 
 async function inspect(old: Cluster, pod: string): Promise<Inspection> {
-    try {
-        const { variables, hasArguments, ...access } = await readOldPod(old, pod);
-        return await withEtcd(access, async (etcd) => {
-            const { clusterId } = await etcd.position();
-            const { version, dbSize } = await etcd.call("Maintenance/Status");
-            const { alarms } = await etcd.call("Maintenance/Alarm");
-            const facts = {
-                variables,
-                hasArguments,
-                password: access.password,
-                members: (await etcd.call("Cluster/MemberList")).members,
-                hasAuth: (await etcd.call("Auth/AuthStatus")).enabled,
-                isFrozen: alarms.some(isRollbackAlarm),
-                hasAlarm: !alarms.every(isRollbackAlarm),
-                quota: Number(/^etcd_server_quota_backend_bytes (.*)/m.exec(await fetchMetrics(access, etcd))?.[1]),
-                dbSize: Number(dbSize),
-            };
-            return { version, clusterId, facts };
-        });
-    } catch (error) {
-        throw new Refusal(
-            `cannot inspect ${pod}: ${printable((error as Error).message)}. Every member must serve with etcd 3.5 or later, and accept the root password in its pod. You need the permissions pods/exec and pods/portforward there.`,
-        );
-    }
+    const { variables, hasArguments, ...access } = await readOldPod(old, pod);
+    return withEtcd(access, async (etcd) => {
+        const { clusterId } = await etcd.position();
+        const { version, dbSize } = await etcd.call("Maintenance/Status");
+        const { alarms } = await etcd.call("Maintenance/Alarm");
+        const facts = {
+            variables,
+            hasArguments,
+            password: access.password,
+            members: (await etcd.call("Cluster/MemberList")).members,
+            hasAuth: (await etcd.call("Auth/AuthStatus")).enabled,
+            isFrozen: alarms.some(isRollbackAlarm),
+            hasAlarm: !alarms.every(isRollbackAlarm),
+            quota: Number(/^etcd_server_quota_backend_bytes (.*)/m.exec(await fetchMetrics(access, etcd))?.[1]),
+            dbSize: Number(dbSize),
+        };
+        return { version, clusterId, facts };
+    });
 }

@@ -1,13 +1,17 @@
 /** Finds what has changed on a frozen source since its snapshot. Its alarm stops neither deletions nor changes to users. */
 import type { Connection } from "../../archiver/etcd/connection";
 import type { KeyValue } from "../../archiver/etcd/messages";
+import { COPY_NAME } from "../cluster/old-members";
 import { readView } from "../cluster/view";
 import { Refusal } from "../support/errors";
 import { compareKeys, deleteUnchanged, describeKeys, hasNoLease, listKeys, type Differences } from "./differences";
 import { isFrozen, withSource } from "./freeze";
-import { findEndedLeases, revokeLeases } from "./leases";
+import { findEndedLeases } from "./leases";
 import type { Migration } from "./progress";
 import { readOwnAccess, withEtcd } from "./tunnel";
+
+/** The new members' data is not that of the source, so running the command again cannot help. */
+export class OutdatedCopy extends Error {}
 
 /** Runs `work` on the keys that differ between the source and its copy. */
 export async function withDifferences<T>(
@@ -16,7 +20,7 @@ export async function withDifferences<T>(
 ): Promise<T> {
     const { frozen } = migration.progress;
     if (!frozen) {
-        throw new Error("the new members have data that this command did not copy.");
+        throw new OutdatedCopy("the new members have data that this command did not copy.");
     }
     const access = await readOwnAccess(await readView(migration.cluster));
     return withSource(migration, (source) =>
@@ -26,25 +30,36 @@ export async function withDifferences<T>(
     );
 }
 
-/** The snapshot's hash covers the values. This checks that the source has nothing newer, and repeats its deletions. */
-export const verifyCopy = (migration: Migration): Promise<string[]> =>
-    withDifferences(migration, async ({ equal, writtenOnOld, deletedOnOld, deletedOnNew }, source, target) => {
-        const [missing] = describeKeys("the copy lacks writes", [...writtenOnOld, ...deletedOnNew.filter(hasNoLease)]);
-        if (missing ?? !(await isFrozen(source))) {
-            throw new Error(missing ?? "the alarm of the old cluster was disarmed during the copy.");
+/**
+ * The snapshot's hash covers its keys and values, so a key that the copy lacks was deleted there. This checks that the source has
+ * nothing newer, and repeats its deletions. Applications may have moved already, to end the outage.
+ */
+export async function verifyCopy(migration: Migration): Promise<string[]> {
+    const { state } = await readView(migration.cluster);
+    if (!state?.recovered?.endsWith(` ${COPY_NAME}`)) {
+        throw new OutdatedCopy("the new members have data that this command did not copy.");
+    }
+    return withDifferences(migration, async (differences, source, target) => {
+        const { equal, writtenOnNew, deletedOnNew } = differences;
+        const changedOnNew = [...writtenOnNew, ...deletedOnNew.filter(hasNoLease)];
+        const { deleted, expired, lost } = await classifyChanges(migration, differences, source);
+        if (lost.length > 0 && changedOnNew.length === 0) {
+            throw new OutdatedCopy(["the copy is outdated.", ...lost].join("\n"));
         }
-        if (await haveUsersChanged(migration, source)) {
-            throw new Error("users or roles of the old cluster have changed during the copy.");
-        }
-        // The holder of a lock must not be able to renew a lease that has lost its key.
-        await revokeLeases(target, await findEndedLeases(source, deletedOnOld));
-        await deleteUnchanged(target, deletedOnOld);
+        await deleteUnchanged(target, deleted);
+        const complete = `The copy is complete: ${equal} keys are the same. The old cluster's writes stay stopped.`;
         return [
-            `The copy is complete: ${equal} keys are the same. The old cluster's writes stay stopped.`,
-            ...describeKeys("Deleted or expired on the old cluster meanwhile, and now here too", deletedOnOld),
-            ...describeKeys("Expired here, because no application has renewed their leases yet", deletedOnNew),
+            ...(lost.length > 0 ? ["BOTH CLUSTERS HAVE CHANGED since the copy.", ...lost] : [complete]),
+            ...describeKeys("The copy is in use already. Written or deleted here", changedOnNew),
+            ...describeKeys("Deleted on the old cluster meanwhile, and now here too", deleted),
+            ...expired,
+            ...describeKeys(
+                "Expired or deleted here, with a lease",
+                deletedOnNew.filter((key) => !hasNoLease(key)),
+            ),
         ];
     });
+}
 
 export interface LateChanges {
     text: string[];
@@ -53,27 +68,15 @@ export interface LateChanges {
     losesWrites: boolean;
 }
 
-/** The changes during the pause. A lease ends on the source when its application moves, so its keys stay in the copy. */
+/** The changes during the pause. */
 export const findLateChanges = (migration: Migration): Promise<LateChanges> =>
-    withDifferences(migration, async ({ writtenOnOld, deletedOnOld }, source) => {
-        const ended = await findEndedLeases(source, deletedOnOld);
-        const deleted = deletedOnOld.filter(({ lease }) => !ended.has(lease));
-        const lost = [
-            ...describeKeys("Written on the old cluster since the copy, and NOT carried over", writtenOnOld),
-            ...((await isFrozen(source)) ? [] : ["The old cluster takes writes again, which are NOT carried over."]),
-            ...((await haveUsersChanged(migration, source))
-                ? ["Users or roles have changed on the old cluster, which is NOT carried over."]
-                : []),
-        ];
-        const text = [
-            ...describeKeys("Deleted on the old cluster since the copy. This deletes them here too", deleted),
-            ...describeKeys(
-                "Expired on the old cluster, and kept while their leases live here",
-                deletedOnOld.filter(({ lease }) => ended.has(lease)),
-            ),
-            ...lost,
-        ];
-        return { text, deleted, losesWrites: lost.length > 0 };
+    withDifferences(migration, async (differences, source) => {
+        const { deleted, expired, lost } = await classifyChanges(migration, differences, source);
+        const deletions = describeKeys(
+            "Deleted on the old cluster since the copy. This deletes them here too",
+            deleted,
+        );
+        return { text: [...deletions, ...expired, ...lost], deleted, losesWrites: lost.length > 0 };
     }).catch((error: Error) => {
         const { old } = migration;
         throw new Refusal(
@@ -81,5 +84,35 @@ export const findLateChanges = (migration: Migration): Promise<LateChanges> =>
         );
     });
 
-const haveUsersChanged = async ({ progress }: Migration, source: Connection): Promise<boolean> =>
-    (await source.call("Auth/AuthStatus")).authRevision !== progress.frozen!.authRevision;
+/** The source's changes since its snapshot: the keys to delete from the copy too, and lines about the rest. */
+interface Changes {
+    deleted: KeyValue[];
+    expired: string[];
+    lost: string[];
+}
+
+/** A lease ends on the source when its application moves. So its keys stay in the copy, where they expire unless it is renewed. */
+async function classifyChanges(
+    { progress }: Migration,
+    { writtenOnOld, deletedOnOld }: Differences,
+    source: Connection,
+): Promise<Changes> {
+    const ended = await findEndedLeases(source, deletedOnOld);
+    const { authRevision, enabled } = await source.call("Auth/AuthStatus");
+    // Enabling auth does not raise its revision. Version 0.4.0 records only that.
+    const { authRevision: frozenRevision, hasAuth = enabled } = progress.frozen!;
+    return {
+        deleted: deletedOnOld.filter(({ lease }) => !ended.has(lease)),
+        expired: describeKeys(
+            "Expired on the old cluster, and kept while their leases live here",
+            deletedOnOld.filter(({ lease }) => ended.has(lease)),
+        ),
+        lost: [
+            ...describeKeys("Written on the old cluster since the copy, and NOT carried over", writtenOnOld),
+            ...((await isFrozen(source)) ? [] : ["The old cluster takes writes again, which are NOT carried over."]),
+            ...(authRevision === frozenRevision && enabled === hasAuth
+                ? []
+                : ["Users or roles have changed on the old cluster, which is NOT carried over."]),
+        ],
+    };
+}

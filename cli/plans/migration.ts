@@ -1,11 +1,12 @@
 /** The first plan of `migrate from`: the method, and the settings for the new stack. */
-import { parseQuantity } from "../../components/etcd-cluster/config/quantity";
-import { choice, folded, size } from "../../components/etcd-cluster/config/spelling/scalars";
+import { choice, folded } from "../../components/etcd-cluster/config/spelling/scalars";
 import { versionOfImage } from "../../components/etcd-cluster/images/supported-versions";
 import { minorVersion, reasonToCopy, sourceProblems, type Method } from "../migration/method";
 import type { OwnSettings } from "../migration/own-settings";
 import { deriveFlags, deriveSettings, leftBehind, TEMPORARY_KEYS, type Derived } from "../migration/settings";
+import { describeSizes, quotaProblems } from "../migration/sizes";
 import type { Source } from "../migration/source";
+import { validateSettings } from "../migration/validation";
 import type { Change } from "../procedures/procedure";
 import { Refusal } from "../support/errors";
 import { printable, formatSize } from "../support/output";
@@ -17,6 +18,14 @@ export interface MigrationPlan extends Plan {
     /** Whether `rootPassword` is to be the source's. */
     copiesPassword: boolean;
     notCarriedOver: string[];
+    /** That of the new members, unless it is the default. */
+    storageClass?: string;
+}
+
+/** The new cluster. Without a stack, the user has not named it yet. */
+interface Target {
+    name?: string;
+    stackFlag?: string;
 }
 
 /** Rough figures for the plan. The data passes through this machine, and then goes to each member. */
@@ -26,36 +35,44 @@ const COPY_BYTES_PER_MINUTE = 250e6;
 export const NO_HELM_UPGRADE =
     "Until the end, do not run helm upgrade, and suspend any controller that manages the release. The chart's hook removes members that it does not know.";
 
-export function planMigration(source: Source, chosen: OwnSettings, name?: string, stackFlag = ""): MigrationPlan {
+export const OWN_SETTINGS_WIN = "To replace a derived setting, set it yourself with pulumi config set.";
+
+export function planMigration(source: Source, chosen: OwnSettings, target: Target = {}): MigrationPlan {
+    const { name, stackFlag = "" } = target;
     const reason = reasonToCopy(source);
     const method = reason ? "copy" : "join";
     const own: OwnSettings = { ...chosen, version: chosen.version ?? versionOfImage(chosen.image ?? "") };
-    const derived = deriveSettings(source, method);
-    const problems = [
-        ...sourceProblems(source, method),
-        ...settingProblems(source, method, { ...own, name }, derived, stackFlag),
-    ];
+    const derived = deriveSettings(source, method, own);
+    const hasTls = choice(["off"])(own.tls ?? derived.tls) !== "off";
+    const { flags, dropped } = deriveFlags(source, minorVersion(own.version ?? String(derived.version)), hasTls);
+    const newFlags = Object.fromEntries(Object.entries(flags).filter(([flag]) => !setsFlag(own, flag)));
     const { namespace, name: oldName } = source.statefulSet.metadata!;
     const place = `${namespace}/${oldName}`;
-    if (problems.length > 0) {
-        throw new Refusal([`${place} cannot be migrated yet:`, ...problems.map((line) => `  - ${line}`)].join("\n"));
-    }
-    const { flags, dropped } = deriveFlags(source, minorVersion(own.version ?? String(derived.version)));
-    const ownFlags = [
-        ...Object.keys(JSON.parse(own.etcdFlags ?? "{}") as object),
-        own.maxRequestSize ? "max-request-bytes" : "",
-    ];
+    refuseIfAny(place, [
+        ...sourceProblems(source, method),
+        ...quotaProblems(source, method, own, stackFlag),
+        ...settingProblems(source, method, { ...own, name }, derived, stackFlag),
+    ]);
+    const { problems, options } = validateSettings(own, derived, newFlags);
+    refuseIfAny(place, problems, OWN_SETTINGS_WIN);
     const settings = [
         ...Object.entries(derived).map(([key, value]) => ({ key, value, yours: own[key] })),
         ...Object.entries(flags).map(([flag, value]) => ({
             key: `etcdFlags["${flag}"]`,
             value,
-            yours: ownFlags.some((each) => folded(each).replace(/^etcd/, "") === folded(flag)) ? "as set" : undefined,
+            yours: flag in newFlags ? undefined : "as set",
         })),
     ].filter(({ value }) => value !== undefined);
+    const { replicas, storageClass, imagePullSecrets } = options!;
     const copiesPassword = source.hasAuth && (own.rootPassword ?? own.rootPasswordSecret) === undefined;
-    const notCarriedOver = [...leftBehind(source, method), ...dropped.map((variable) => `the variable ${variable}`)];
-    const isFragile = method === "join" && Number(own.replicas) < 3;
+    const notCarriedOver = [
+        ...leftBehind(source, method, replicas),
+        ...dropped.map((variable) => `the variable ${variable}`),
+    ];
+    if (own.imagePullSecrets === undefined && imagePullSecrets.length > 0 && options!.namespace !== namespace) {
+        notCarriedOver.push(`the pull Secrets themselves: copy ${imagePullSecrets.join(", ")} to the new namespace`);
+    }
+    const isFragile = method === "join" && replicas < 3;
     const text = [
         `${place} has etcd ${source.versions[0]} and ${formatSize(source.dbSize)} of data.`,
         ...describeMethod(source, reason),
@@ -64,11 +81,10 @@ export function planMigration(source: Source, chosen: OwnSettings, name?: string
             : []),
         "Then it pauses for the applications. The old members are removed only after a second confirmation.",
         NO_HELM_UPGRADE,
+        ...describeSizes(source, options!, own, stackFlag),
         "Settings:",
         ...settings.map(({ key, value, yours }) =>
-            yours === undefined
-                ? `  ${key}: ${String(value)}`
-                : `  ${key}: ${yours} (yours; derived: ${String(value)})`,
+            yours === undefined ? `  ${key}: ${show(value)}` : `  ${key}: ${yours} (yours; derived: ${show(value)})`,
         ),
         ...(source.hasAuth ? [`  rootPassword: ${copiesPassword ? "that of the chart" : "yours"}`] : []),
         "Not carried over:",
@@ -82,7 +98,25 @@ export function planMigration(source: Source, chosen: OwnSettings, name?: string
         changes: settings.filter(({ yours }) => yours === undefined).map(({ key, value }) => [key, value]),
         copiesPassword,
         notCarriedOver,
+        storageClass,
     };
+}
+
+const show = (value: Derived[string]): string => (typeof value === "object" ? JSON.stringify(value) : String(value));
+
+function refuseIfAny(place: string, problems: string[], ...advice: string[]): void {
+    if (problems.length > 0) {
+        const lines = problems.map((line) => `  - ${line}`);
+        throw new Refusal([`${place} cannot be migrated yet:`, ...lines, ...advice].join("\n"));
+    }
+}
+
+function setsFlag(own: OwnSettings, flag: string): boolean {
+    const names = Object.keys(JSON.parse(own.etcdFlags ?? "{}") as object);
+    return (
+        names.some((each) => folded(each).replace(/^etcd/, "") === folded(flag)) ||
+        (flag === "max-request-bytes" && own.maxRequestSize !== undefined)
+    );
 }
 
 function describeMethod({ dbSize }: Source, reasonForCopy?: string): string[] {
@@ -105,7 +139,6 @@ function settingProblems(
 ): string[] {
     const minor = minorVersion(source.versions[0]!);
     const ownMinor = minorVersion(own.version ?? minor);
-    const quota = parseQuantity(String(size(own.quotaBackendBytes ?? derived.quotaBackendBytes))) ?? Infinity;
     const differs = (key: string) =>
         own[key] !== undefined && choice([String(derived[key])])(own[key]) !== derived[key];
     const remove = (key: string, why: string) =>
@@ -114,16 +147,12 @@ function settingProblems(
     const forJoin = [
         ownMinor !== minor && remove(versionKey, `a join needs etcd ${minor}. You can upgrade afterwards`),
         differs("authTokenType") && remove("authTokenType", "tokens can be guessed while members have different types"),
-        quota < source.quota && remove("quotaBackendBytes", "a smaller quota could stop the old cluster's writes"),
         differs("tls") && remove("tls", "a join needs it off. You can turn it on afterwards"),
         source.hasAuth &&
             (own.rootPassword ?? source.password) !== source.password &&
             `rootPassword is not that of the chart. You can rotate it afterwards. Run: pulumi config rm rootPassword${stackFlag}`,
     ];
-    const forCopy = [
-        ownMinor < minor && remove(versionKey, `it cannot read the data of etcd ${minor}`),
-        quota <= source.dbSize && remove("quotaBackendBytes", "the data does not fit"),
-    ];
+    const forCopy = [ownMinor < minor && remove(versionKey, `it cannot read the data of etcd ${minor}`)];
     return [
         ...(method === "join" ? forJoin : forCopy),
         ...[...TEMPORARY_KEYS, "adopt"].map(

@@ -42,7 +42,10 @@ export function hasStack(directory?: string): boolean {
 }
 
 export class Stack {
-    private constructor(readonly name?: string) {}
+    private constructor(
+        readonly name?: string,
+        private readonly otherConfigFile?: string,
+    ) {}
 
     /** Without a name, it is the stack that is selected now, whatever another terminal selects later. */
     static async select(name?: string): Promise<Stack> {
@@ -51,10 +54,34 @@ export class Stack {
         );
     }
 
+    /** The file with the stack's config, which need not exist. */
+    get configFile(): string {
+        const project = findProject()!;
+        const directory = /^stackConfigDir: *["']?(.*?)["']?\s*$/m.exec(fs.readFileSync(project, "utf8"))?.[1] ?? ".";
+        const usual = path.resolve(project, "..", directory, `Pulumi.${this.name!.split("/").at(-1)}.yaml`);
+        return process.env.PULUMI_OPTION_CONFIG_FILE ?? usual;
+    }
+
+    /** Runs `work` on a copy of the config, to preview a change without making it. */
+    async withConfigCopy<T>(work: (copy: Stack) => Promise<T>): Promise<T> {
+        const directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-cluster-"));
+        const file = path.join(directory, path.basename(this.configFile));
+        try {
+            fs.writeFileSync(file, fs.existsSync(this.configFile) ? fs.readFileSync(this.configFile) : "config: {}");
+            return await work(new Stack(this.name, file));
+        } finally {
+            fs.rmSync(directory, { recursive: true, force: true });
+        }
+    }
+
+    /** The ID of the Kubernetes cluster that the stack's first update has pinned; see stacks/cluster-of-stack.ts. */
+    async pinnedCluster(): Promise<string | undefined> {
+        return (await this.resources()).find(({ type }) => type === "etcd:stacks:KubernetesCluster")?.inputs?.cluster;
+    }
+
     /** Undefined if no update has created a cluster. */
     async place(): Promise<Place | undefined> {
-        const state = JSON.parse(await this.read(["stack", "export"])) as { deployment?: { resources?: Resource[] } };
-        const resources = state.deployment?.resources ?? [];
+        const resources = await this.resources();
         const { name, namespace } = resources.find(({ type }) => type === "etcd:index:EtcdCluster")?.inputs ?? {};
         if (!name || !namespace) {
             return undefined;
@@ -129,6 +156,11 @@ export class Stack {
         }
     }
 
+    private async resources(): Promise<Resource[]> {
+        const state = JSON.parse(await this.read(["stack", "export"])) as { deployment?: { resources?: Resource[] } };
+        return state.deployment?.resources ?? [];
+    }
+
     private read(args: string[], input?: string): Promise<string> {
         return succeeding(this.run(args, input), `run pulumi ${args[0]}`);
     }
@@ -138,7 +170,12 @@ export class Stack {
     }
 
     private withStackFlags(args: string[]): string[] {
-        return [...args, "--non-interactive", ...(this.name === undefined ? [] : ["--stack", this.name])];
+        return [
+            ...args,
+            "--non-interactive",
+            ...(this.name === undefined ? [] : ["--stack", this.name]),
+            ...(this.otherConfigFile === undefined ? [] : ["--config-file", this.otherConfigFile]),
+        ];
     }
 }
 
@@ -158,7 +195,7 @@ function hasEnded(pid: number): boolean {
 }
 
 /** Flattens a value into the PATH=TEXT words of `pulumi config set-all`. */
-function leaves(where: string, value: unknown): string[] {
+export function leaves(where: string, value: unknown): string[] {
     if (typeof value !== "object" || value === null) {
         return value === undefined ? [] : [`${where}=${value as string}`];
     }

@@ -6,7 +6,7 @@ import type { KeyValue } from "../../archiver/etcd/messages";
 import { all } from "../../cli/archive/pod";
 import { compareKeys, deleteUnchanged, listKeys } from "../../cli/migration/differences";
 import { isFrozen, setFrozen } from "../../cli/migration/freeze";
-import { findEndedLeases, revokeLeases } from "../../cli/migration/leases";
+import { findEndedLeases } from "../../cli/migration/leases";
 import { downloadSnapshot } from "../../cli/migration/tunnel";
 import { Members, VERSIONS } from "../support/archive/members";
 import { waitFor } from "../support/shell/wait";
@@ -85,11 +85,6 @@ for (const [index, version] of VERSIONS.entries()) {
                         );
                         const kept = ["added on new", "changed on old", "lock", "rewritten", "same"];
                         assert.deepEqual(Object.keys(await copy.values()), kept);
-
-                        await revokeLeases(target, ended);
-                        // A command that is run again finds no such lease.
-                        await revokeLeases(target, ended);
-                        assert.equal((await copy.values()).lock, undefined);
                     });
                 }));
         }

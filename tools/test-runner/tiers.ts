@@ -273,7 +273,7 @@ export const drills = onOneNode("drills", [ADOPTED_ETCD, ...Object.keys(OTHER_ET
 const MIGRATION = [otherEtcd("3.5"), ...CHART_ETCDS.map(chartEtcd)];
 
 /** `etcd-cluster migrate from`, with the etcd versions of the Bitnami chart. */
-export const migration = onCluster("migration", { nodes: 1, tools: MIGRATION });
+export const migration = onCluster("migration", { nodes: 1, tools: [...MIGRATION, otherEtcd("3.7")] });
 
 export const examples = onOneNode("examples", ["pulumi-yaml"], async () => ({
     env: { TEST_EXAMPLES: await examplePrograms(), TEST_USER_PROJECTS: await userProjects() },

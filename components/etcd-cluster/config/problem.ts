@@ -22,7 +22,7 @@ export function errorOf(problems: Problem[]): pulumi.RunError {
     );
 }
 
-function formatProblem({ key, value, allowed, fix }: Problem): string {
+export function formatProblem({ key, value, allowed, fix }: Problem): string {
     const line = `  ${formatKey(key)} is ${formatValue(value)}${fix ? `. ${fix}` : `; allowed: ${allowed}`}`;
     const inName = describeInvisible(key);
     const invisible = inName ?? (isUnresolved(value) ? undefined : describeInvisible(textOf(value)));

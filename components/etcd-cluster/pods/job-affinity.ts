@@ -1,9 +1,10 @@
 /** The affinity of the Jobs: `jobAffinity`, and the part of `pod.affinity` that they inherit. */
-import type { V1Affinity, V1LabelSelector } from "@kubernetes/client-node";
+import type { V1Affinity } from "@kubernetes/client-node";
 
 import { resolved, type Options } from "../config/options";
 import { labelsOf } from "../names";
 import { labelled } from "../shared/metadata";
+import { selects } from "../util/label-selector";
 import { merged } from "./merge";
 
 export function affinityOfJobs(options: Options<"pod" | "jobAffinity">): unknown {
@@ -33,17 +34,4 @@ function besideMembers(
     const kept = required.filter(({ labelSelector }) => !labelSelector || !selects(labelSelector, labels));
     const terms = kept.length === 0 ? {} : { requiredDuringSchedulingIgnoredDuringExecution: kept };
     return { ...affinity, podAntiAffinity: { ...preferred, ...terms } };
-}
-
-function selects(
-    { matchLabels = {}, matchExpressions = [] }: V1LabelSelector,
-    labels: Record<string, string>,
-): boolean {
-    return (
-        Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
-        matchExpressions.every(({ key, operator, values }) => {
-            const matches = key in labels && (!operator.endsWith("In") || (values ?? []).includes(labels[key]!));
-            return matches === ["In", "Exists"].includes(operator);
-        })
-    );
 }

@@ -19,12 +19,12 @@ const OVERHEAD = 512 * MEBI;
 export const volumeSizeFor = (quota: number) => 2 * quota + OVERHEAD;
 
 /**
- * The largest quota that fits the volume, up to etcd's default. A volume below 1Gi has little space besides the WAL, so it gets a
- * quarter of its size. That may stop writes before the volume fills, but there is no guarantee.
+ * The largest quota that fits the volume. A volume below 1Gi has little space besides the WAL, so it gets a quarter of its size.
+ * That may stop writes before the volume fills, but there is no guarantee.
  */
-export function defaultQuota(storage: number): number {
-    return Math.floor(Math.min(ETCD_DEFAULT_QUOTA, Math.max((storage - OVERHEAD) / 2, storage / 4)));
-}
+export const largestQuota = (storage: number): number => Math.floor(Math.max((storage - OVERHEAD) / 2, storage / 4));
+
+export const defaultQuota = (storage: number): number => Math.min(ETCD_DEFAULT_QUOTA, largestQuota(storage));
 
 /** The memory limit that holds a database full of ordinary values: etcd maps all of it, and needs the rest for the raft log and the key index. */
 export const memoryFor = (quota: number): number => Math.ceil(quota / MEBI + 768) * MEBI;

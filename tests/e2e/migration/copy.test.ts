@@ -18,7 +18,7 @@ describe("three members of etcd 3.5.14 with TLS and auth", function () {
     let pause: { endpoint: string; next: string; verified: string[] };
 
     it("is refused while an alarm would fail its liveness probe", async () => {
-        assert.match((await chart.run(chart.command, REFUSED)).text, /preStop hook.*livenessProbe.enabled to false/);
+        assert.match((await chart.run(chart.command, REFUSED)).text, /preStop hook[^]*livenessProbe.enabled=false/);
         // The real chart's members add themselves again after its hook has run. These do not, so the chart is installed again.
         await chart.remove();
         await chart.create({ hasLivenessProbe: false });
@@ -38,15 +38,17 @@ describe("three members of etcd 3.5.14 with TLS and auth", function () {
         await assert.rejects(chart.inPod("etcdctl put late x"), /database space exceeded/);
     });
 
-    it("repeats the deletions and the ends of leases since the snapshot", async () => {
+    it("repeats the deletions since the snapshot, and leaves a lease that has ended there to expire here", async () => {
         const lease = BigInt(/"Lease" : (\d+)/.exec(await chart.inPod("etcdctl get /leased -w fields"))![1]!).toString(
             16,
         );
         await chart.inPod(`etcdctl del /deleted; etcdctl lease revoke ${lease}`);
         pause = JSON.parse((await chart.run(`${chart.command} -o json`, PAUSED)).stdout);
-        assert.match(pause.verified.join(), /now here too \(2\): .deleted, .leased/);
-        assert.equal((await read("/deleted")) + (await read("/leased")), "");
-        assert.match(await cliOk(chart.stack, `etcdctl -- lease timetolive ${lease}`), /already expired/);
+        assert.match(
+            pause.verified.join(),
+            /now here too \(1\): .deleted,.*while their leases live here \(1\): .leased/,
+        );
+        assert.deepEqual([await read("/deleted"), await read("/leased")], ["", "/leased\nx\n"]);
         await (await EtcdView.of(chart.stack)).complete(3);
         await chart.application.worksAt(pause.endpoint);
         assert.match(pause.next, / --stack \S+test /, "another stack may be selected after the pause");

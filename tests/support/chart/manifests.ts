@@ -1,6 +1,8 @@
 // Objects that behave like those of the Bitnami chart: its names, variables, two advertised URLs, JWTs, password file, probes and hook.
 import { generateKeyPairSync } from "crypto";
 
+import type { V1Container, V1PodSpec, V1StatefulSet } from "@kubernetes/client-node";
+
 import { chartImage } from "../../../tools/dev-cluster/kubernetes/images";
 import type { CertificateFiles } from "../shell/tls";
 
@@ -16,6 +18,10 @@ export interface Values {
     hasPreStop?: boolean;
     hasLivenessProbe?: boolean;
     variables?: Record<string, string>;
+    storage?: string;
+    /** These replace fields of the etcd container and of the pod. */
+    container?: Partial<V1Container>;
+    pod?: Partial<V1PodSpec>;
 }
 
 /** Prepares a shell in the pod for etcdctl. */
@@ -66,11 +72,36 @@ function container(namespace: string, values: Values) {
             { name: "secrets", mountPath: "/secrets" },
             { name: "data", mountPath: "/bitnami/etcd" },
         ],
+        ...values.container,
+    };
+}
+
+const labels = { "app.kubernetes.io/name": "etcd" };
+
+export function statefulSet(namespace: string, values: Values): V1StatefulSet {
+    const pod = {
+        containers: [container(namespace, values)],
+        securityContext: { fsGroup: 1001 },
+        volumes: [{ name: "secrets", secret: { secretName: NAME } }],
+        ...values.pod,
+    };
+    const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: values.storage ?? "8Gi" } } };
+    return {
+        apiVersion: "apps/v1",
+        kind: "StatefulSet",
+        metadata: { name: NAME, namespace },
+        spec: {
+            replicas: values.replicas,
+            serviceName: `${NAME}-headless`,
+            podManagementPolicy: "Parallel",
+            selector: { matchLabels: labels },
+            template: { metadata: { labels }, spec: pod },
+            volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }],
+        },
     };
 }
 
 export function manifests(namespace: string, values: Values): object[] {
-    const labels = { "app.kubernetes.io/name": "etcd" };
     const service = (name: string, spec: object = {}) => ({
         apiVersion: "v1",
         kind: "Service",
@@ -82,28 +113,10 @@ export function manifests(namespace: string, values: Values): object[] {
         format: "pem",
     });
     const stringData = { password: ROOT_PASSWORD, "jwt.pem": jwtKey, ...values.certificates };
-    const pod = {
-        containers: [container(namespace, values)],
-        securityContext: { fsGroup: 1001 },
-        volumes: [{ name: "secrets", secret: { secretName: NAME } }],
-    };
-    const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "8Gi" } } };
     return [
         { apiVersion: "v1", kind: "Secret", metadata: { name: NAME }, stringData },
         service(NAME),
         service(`${NAME}-headless`, { clusterIP: "None", publishNotReadyAddresses: true }),
-        {
-            apiVersion: "apps/v1",
-            kind: "StatefulSet",
-            metadata: { name: NAME },
-            spec: {
-                replicas: values.replicas,
-                serviceName: `${NAME}-headless`,
-                podManagementPolicy: "Parallel",
-                selector: { matchLabels: labels },
-                template: { metadata: { labels }, spec: pod },
-                volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }],
-            },
-        },
+        statefulSet(namespace, values),
     ];
 }

@@ -24,6 +24,9 @@ export function withoutExec(stack: EtcdStack, pod = "", seconds = 86_400): EtcdS
     );
 }
 
+/** Fails every call that matches the shell pattern. */
+export const failingAt = (stack: EtcdStack, pattern: string): EtcdStack => wrapped(stack, `${pattern}) exit 1 ;;`);
+
 /** Kills the command right after the first call that matches the shell pattern. */
 export const killedAfter = (stack: EtcdStack, pattern: string): EtcdStack =>
     wrapped(stack, `${pattern}) "$@"; kill -KILL $PPID; exit ;;`);

@@ -27,6 +27,9 @@ function source(changes: Partial<Source> = {}, container = {}, spec = {}): Sourc
             metadata: { namespace: "shop", name: "etcd" },
             spec: { replicas: 1, selector: {}, template, ...spec },
         },
+        cluster,
+        pods: [0, 1, 2].map(() => ({ status: { conditions: [{ type: "Ready", status: "True" }] } })),
+        down: [],
         claim: { spec: { resources: { requests: { storage: "1Gi" } } } },
         hasArguments: false,
         password: "old-secret",
@@ -103,12 +106,12 @@ describe("the plan of migrate from", () => {
         const own = {
             version: "3.7.5",
             authTokenType: "simple",
-            quotaBackendBytes: "1 Gi",
+            quotaBackendBytes: "100 Mi",
             rootPassword: "new-secret",
         };
         assert.throws(
             () => derived({}, own),
-            /rm version[^]*rm authTokenType[^]*rm quotaBackendBytes[^]*rm rootPassword/,
+            /set quotaBackendBytes 191Mi[^]*rm version[^]*rm authTokenType[^]*rm rootPassword/,
         );
         assert.equal(planMigration(source({ versions: ["3.5.14"] }), own).copiesPassword, false);
     });
@@ -132,7 +135,7 @@ describe("the plan of migrate from", () => {
             [source({}, {}, { replicas: 2 }), /are not its pods/],
             [
                 source({}, {}, { persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete" } }),
-                /whenScaled to Retain/,
+                /kubectl .* patch statefulset .*"whenScaled":"Retain"/,
             ],
             [
                 source({ versions: ["3.5.9"] }, { livenessProbe: { httpGet: { path: "/health" } } }),
@@ -216,7 +219,7 @@ describe("a cluster during a join", () => {
 describe("a refused setting", () => {
     it("is removed from the migration's stack, not from the selected one", () =>
         assert.throws(
-            () => planMigration(source({}), { tls: "generated" }, "db", " --stack new"),
+            () => planMigration(source({}), { tls: "generated" }, { name: "db", stackFlag: " --stack new" }),
             /pulumi config rm tls --stack new/,
         ));
 });

@@ -1,0 +1,36 @@
+/** The migration ends with the removal of the chart, which may take the new members' StorageClass along. */
+import type { KubernetesObject } from "@kubernetes/client-node";
+
+import { printable } from "../support/output";
+import type { Source } from "./source";
+
+/** Helm annotates what it installs. Argo CD only renders the chart, and marks the objects with the application's name. */
+function releaseOf({ metadata }: KubernetesObject): string | undefined {
+    const { annotations = {}, labels = {} } = metadata ?? {};
+    const helm = annotations["meta.helm.sh/release-name"];
+    if (helm) {
+        return `${annotations["meta.helm.sh/release-namespace"]}/${helm}`;
+    }
+    return annotations["argocd.argoproj.io/tracking-id"]?.split(":")[0] ?? labels["app.kubernetes.io/instance"];
+}
+
+/** A warning, unless the class is known to be no part of the chart's release. */
+export async function checkStorageClass({ cluster, statefulSet }: Source, name?: string): Promise<string | undefined> {
+    if (name === undefined) {
+        return undefined;
+    }
+    const effect =
+        "Removing the release would then delete it, and maybe its provisioner, so that no member could get a volume. Remove only etcd from the release, or use another storageClass.";
+    let storageClass: KubernetesObject | undefined;
+    try {
+        storageClass = await cluster.get<KubernetesObject>("storageclass", name);
+    } catch {
+        return printable(
+            `The StorageClass ${name} cannot be read, so check whether it belongs to the chart's release. ${effect}`,
+        );
+    }
+    const release = releaseOf(statefulSet);
+    return storageClass && release !== undefined && releaseOf(storageClass) === release
+        ? printable(`WARNING: the StorageClass ${name} belongs to the chart's release. ${effect.replace(" then", "")}`)
+        : undefined;
+}

@@ -1,0 +1,30 @@
+/** Validates the settings that the stack will have, with the component's own checks. */
+import type { EtcdOptions } from "../../components/etcd-cluster/config/options";
+import { formatProblem } from "../../components/etcd-cluster/config/problem";
+import type { PlainArgs } from "../../components/etcd-cluster/config/setting";
+import { KEYS } from "../../components/etcd-cluster/features";
+import { resolve } from "../../components/etcd-cluster/validation/options";
+import { problemsOf } from "../../components/etcd-cluster/validation/validate";
+import { argsOfConfig } from "../../stacks/config";
+import type { OwnSettings } from "./own-settings";
+import type { Derived } from "./settings";
+
+/** The lines of the preview's error, or the options with their defaults. The user's own settings win. */
+export function validateSettings(
+    own: OwnSettings,
+    derived: Derived,
+    derivedFlags: Record<string, string>,
+): { problems: string[]; options?: EtcdOptions } {
+    const texts = Object.entries(derived).map(([key, value]) => [
+        key,
+        typeof value === "object" ? JSON.stringify(value) : value?.toString(),
+    ]);
+    // The config also has the keys of providers. The preview reports one of ours that is misspelled.
+    const chosen = KEYS.filter((key) => own[key] !== undefined).map((key) => [key, own[key]]);
+    const args = argsOfConfig(Object.fromEntries([...texts, ...chosen]) as OwnSettings) as PlainArgs;
+    if (typeof (args.etcdFlags ?? {}) === "object") {
+        args.etcdFlags = { ...derivedFlags, ...args.etcdFlags };
+    }
+    const problems = problemsOf(args).map((problem) => formatProblem(problem).trim());
+    return { problems, options: problems.length === 0 ? resolve(args) : undefined };
+}

@@ -1,0 +1,113 @@
+// A procedure acts only on the Kubernetes cluster and the objects that it began on.
+import assert from "node:assert/strict";
+import * as fs from "fs";
+import * as os from "os";
+import * as path from "path";
+
+import { requireSameObjects } from "../../../cli/migration/binding";
+import type { Migration } from "../../../cli/migration/progress";
+import { requireProviderCluster } from "../../../cli/procedures/provider";
+import type { Stack } from "../../../cli/procedures/stack";
+import { Refusal } from "../../../cli/support/errors";
+
+const accepts = (check: Promise<unknown>) =>
+    check.then(
+        () => true,
+        (error) => (error instanceof Refusal ? false : Promise.reject(error)),
+    );
+
+describe("the objects of a migration", () => {
+    interface Situation {
+        /** The UID of each live object, by its kind. */
+        live: Record<string, string>;
+        replicas?: number;
+        inState?: string;
+        sourceUids?: string[];
+        pinned?: string;
+    }
+    const BEGAN_ON = { configmap: "state", statefulset: "set", persistentvolumeclaim: "pvc" };
+    const OTHER = { configmap: "x", statefulset: "y", persistentvolumeclaim: "z" };
+
+    function isAccepted({ live, replicas = 3, inState, sourceUids, pinned }: Situation): Promise<boolean> {
+        const cluster = {
+            names: { clusterState: "db-formation" },
+            get: async (kind: string) => live[kind] && { metadata: { uid: live[kind] }, spec: { replicas } },
+            kubectlCommand: String,
+        };
+        const stack = { name: "new", place: async () => ({ uid: inState }), pinnedCluster: async () => pinned };
+        const progress = { source: { namespace: "shop", name: "etcd" }, sourceUids };
+        const migration = { stack, cluster, old: cluster, progress, kubernetesId: "here" };
+        return accepts(requireSameObjects(migration as unknown as Migration));
+    }
+    const recorded = { inState: "state", sourceUids: ["set", "pvc"] };
+
+    for (const [title, situation, expected] of [
+        ["all are the same", { ...recorded, live: BEGAN_ON }, true],
+        ["the chart's StatefulSet was recreated", { ...recorded, live: { ...BEGAN_ON, statefulset: "y" } }, true],
+        ["the chart was removed", { ...recorded, live: { configmap: "state" } }, true],
+        ["the new cluster was deleted", { ...recorded, live: { statefulset: "set" } }, true],
+        ["an update was killed before its record", { ...recorded, inState: undefined, live: BEGAN_ON }, true],
+        ["a new installation is stopped", { ...recorded, replicas: 0, live: { ...OTHER, configmap: "state" } }, true],
+        ["the chart was installed again", { ...recorded, live: { ...OTHER, configmap: "state" } }, false],
+        ["another cluster has the same names", { ...recorded, live: OTHER }, false],
+        ["another cluster has only the chart", { ...recorded, live: { statefulset: "y" } }, false],
+        ["another cluster has nothing", { ...recorded, live: {} }, false],
+        ["another stack has taken the name", { ...recorded, live: { ...BEGAN_ON, configmap: "x" } }, false],
+        ["0.4.0 has paused it", { inState: "state", live: BEGAN_ON }, true],
+        ["0.4.0 has paused it on another cluster", { inState: "state", live: OTHER }, false],
+        ["0.4.0 was killed in its update", { pinned: "here", live: BEGAN_ON }, true],
+        ["0.4.0 was killed in its update on another cluster", { pinned: "there", live: OTHER }, false],
+        ["0.4.0 has created nothing yet", { live: { statefulset: "set" } }, true],
+        ["0.4.0 has created nothing, and a cluster exists", { live: OTHER }, false],
+    ] as [string, Situation, boolean][]) {
+        it(`are ${expected ? "accepted" : "refused"} if ${title}`, async () => {
+            assert.equal(await isAccepted(situation), expected);
+        });
+    }
+});
+
+describe("the options of a procedure", () => {
+    const { KUBECONFIG } = process.env;
+    let directory: string;
+    const file = (name: string) => path.join(directory, name);
+    const kubeconfig = (server: string) =>
+        JSON.stringify({
+            clusters: ["prod", "test"].map((name) => ({ name, cluster: { server: `https://${name}.${server}` } })),
+            contexts: ["prod", "test"].map((name) => ({ name, context: { cluster: name } })),
+        });
+
+    before(() => {
+        directory = fs.mkdtempSync(path.join(os.tmpdir(), "kubeconfigs-"));
+        Object.entries({ east: "east", copy: "east", west: "west" }).forEach(([name, server]) =>
+            fs.writeFileSync(file(name), kubeconfig(server)),
+        );
+        process.env.KUBECONFIG = file("east");
+    });
+    after(() => {
+        fs.rmSync(directory, { recursive: true });
+        delete process.env.KUBECONFIG;
+        Object.assign(process.env, KUBECONFIG === undefined ? {} : { KUBECONFIG });
+    });
+
+    function check(selection: object, secret?: string) {
+        const config = async (flag?: string) => ({
+            "kubernetes:context": "prod",
+            ...(secret && { "kubernetes:kubeconfig": flag && secret }),
+        });
+        return requireProviderCluster({ name: "new", config } as unknown as Stack, selection);
+    }
+
+    it("may name the provider's cluster in any way", async () => {
+        for (const selection of [{}, { context: "prod" }, { kubeconfig: file("copy") }]) {
+            assert.ok(await accepts(check(selection)));
+        }
+        assert.ok(await accepts(check({ kubeconfig: file("west") }, kubeconfig("west"))));
+        assert.ok(await accepts(check({ kubeconfig: file("west") }, file("west"))));
+    });
+
+    it("are refused if they select another cluster, also under the same context name", async () => {
+        await assert.rejects(check({ kubeconfig: file("west") }), /prod.west.*prod.east.*export KUBECONFIG=/);
+        assert.ok(!(await accepts(check({ context: "test" }))));
+        assert.ok(!(await accepts(check({}, kubeconfig("west")))));
+    });
+});
