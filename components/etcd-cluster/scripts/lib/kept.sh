@@ -91,7 +91,7 @@ kept_steps() {
     case $1 in
         missing*)
             printf 'Waiting for pod %s, whose volume may have newer data. Only if that is gone for good, continue without it: "%s".' \
-                "$SET_NAME-${1#*=}" "$(kept_command "$(cut -d ' ' -f 1 "$SCRATCH_DIR/generations.$$" | xargs | tr ' ' ,)")"
+                "$SET_NAME-${1#*=}" "$(kept_command "$(awk '{ printf "%s%s", (NR > 1 ? "," : ""), $1 }' "$SCRATCH_DIR/generations.$$")")"
             ;;
         confirm*)
             printf 'Some volumes have missed a recovery or restore, so choose which data to keep.'
