@@ -50,7 +50,7 @@ takeover_volume() {
         return 1
     fi
     # A step that the destroyed stack has left unfinished applies the log too.
-    if [ -z "$(inherit_pending | grep -vx log)" ]; then inherit_mark "$step" || return 1; fi
+    if ! inherit_pending | grep -qvx log; then inherit_mark "$step" || return 1; fi
     report_write "data $(disk_expected_identity | cut -c 1-12)" && rm -f "$DATA_ROOT/formed" &&
         file_write_durable "$DATA_ROOT/identity" "$(disk_expected_identity)"
 }
