@@ -81,6 +81,8 @@ describe("the options of a procedure", () => {
         Object.entries({ east: "east", copy: "east", west: "west" }).forEach(([name, server]) =>
             fs.writeFileSync(file(name), kubeconfig(server)),
         );
+    });
+    beforeEach(() => {
         process.env.KUBECONFIG = file("east");
     });
     after(() => {
