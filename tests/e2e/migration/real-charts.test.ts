@@ -7,8 +7,7 @@ import { NEWEST_ETCD } from "../../../tools/toolchain/pins";
 import { Chart, FAILED, PAUSED, REFUSED, useChart } from "../../support/chart/chart";
 import { NAME } from "../../support/chart/manifests";
 import { readValues } from "../../support/chart/values";
-import { cliOk, killedWhen } from "../../support/e2e/cli";
-import { EtcdView } from "../../support/e2e/etcd";
+import { cliOk, diagnosed, killedWhen } from "../../support/e2e/cli";
 import { failingAt } from "../../support/e2e/faulty-kubectl";
 import { sleep, waitFor } from "../../support/shell/wait";
 
@@ -118,7 +117,7 @@ describe("a chart with small volumes and a member that is down, copied to the ne
     it("finishes, and keeps the key whose lease has ended only on the old cluster", async () => {
         assert.match((await chart.run(pause.next, 0)).text, /kept while their leases live here \(1\): .lock/);
         assert.equal(await etcdctl("get /lock --print-value-only"), "held\n");
-        await (await EtcdView.of(chart.stack)).complete(3);
+        await diagnosed(chart.stack, undefined);
         await chart.isRetired();
         await chart.application.worksAt(pause.endpoint);
     });
