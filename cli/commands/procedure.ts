@@ -5,7 +5,6 @@ import { readView } from "../cluster/view";
 import { appliedSettings } from "../procedures/applied";
 import { findOwnSecret, rotateOwnSecret } from "../procedures/own-secret";
 import { diffSettings, type Procedure } from "../procedures/procedure";
-import { requireProviderCluster } from "../procedures/provider";
 import { runProcedure } from "../procedures/run";
 import { hasStack, Stack } from "../procedures/stack";
 import type { SafetyOptions } from "../plans/plan";
@@ -19,6 +18,8 @@ export interface ProcedureOptions extends SafetyOptions, Selection {
 export async function perform(procedure: Procedure, options: ProcedureOptions): Promise<number> {
     const stack = options.print || !hasStack() ? undefined : await Stack.select(options.stack);
     if (stack) {
+        // eslint-disable-next-line @typescript-eslint/no-require-imports -- most commands need no YAML, which takes time to load
+        const { requireProviderCluster } = require("../procedures/provider") as typeof import("../procedures/provider");
         await requireProviderCluster(stack, options);
     }
     const cluster = stack ? await clusterOfStack(stack, options) : await selectCluster(options, !options.print);

@@ -19,7 +19,7 @@ import { OutdatedCopy, verifyCopy } from "./verification";
 
 const POLL_MS = 3000;
 
-/** The pod restores the file by itself once it has arrived. The file is deleted only after that, so it is checked first. */
+/** Succeeds if the volume is readable, and has neither the snapshot, which its pod restores by itself, nor restored data. */
 const HAS_NO_COPY = `cd ${DATA_ROOT} && ls >/dev/null && [ ! -e ${COPY_NAME} ] && [ ! -e restoring ] && [ ! -e default.etcd ]`;
 
 const HAS_PASSWORD = `. /scripts/lib/env.sh && grep -qs . "$PASSWORD_FILE" && exit

@@ -14,23 +14,24 @@ function releaseOf({ metadata }: KubernetesObject): string | undefined {
     return annotations["argocd.argoproj.io/tracking-id"]?.split(":")[0] ?? labels["app.kubernetes.io/instance"];
 }
 
+const EFFECT =
+    "If the release's removal deletes that class or its provisioner, no member can get a new volume. Remove only etcd from the release, or use another storageClass.";
+
 /** A warning, unless the class is known to be no part of the chart's release. */
 export async function checkStorageClass({ cluster, statefulSet }: Source, name?: string): Promise<string | undefined> {
     if (name === undefined) {
         return undefined;
     }
-    const effect =
-        "Removing the release would then delete it, and maybe its provisioner, so that no member could get a volume. Remove only etcd from the release, or use another storageClass.";
     let storageClass: KubernetesObject | undefined;
     try {
         storageClass = await cluster.get<KubernetesObject>("storageclass", name);
     } catch {
         return printable(
-            `The StorageClass ${name} cannot be read, so check whether it belongs to the chart's release. ${effect}`,
+            `The StorageClass ${name} cannot be read, so check whether it belongs to the chart's release. ${EFFECT}`,
         );
     }
     const release = releaseOf(statefulSet);
     return storageClass && release !== undefined && releaseOf(storageClass) === release
-        ? printable(`WARNING: the StorageClass ${name} belongs to the chart's release. ${effect.replace(" then", "")}`)
+        ? printable(`WARNING: the StorageClass ${name} belongs to the chart's release. ${EFFECT}`)
         : undefined;
 }
