@@ -42,13 +42,13 @@ export function quotaProblems(source: Source, method: Method, own: OwnSettings, 
 
 /** What each member will use beside what the chart has, and how to use less. */
 export function describeSizes(source: Source, options: EtcdOptions, own: OwnSettings, stackFlag: string): string[] {
-    const { replicas, storageSize, quotaBackendBytes: quota, resources } = options;
+    const { storageSize, quotaBackendBytes: quota, resources } = options;
     const chartMemory = etcdContainer(source.statefulSet)!.resources?.limits?.memory;
     const chartVolume = volumeOf(source);
     const fitting = chartVolume === undefined ? 0 : largestQuota(chartVolume);
     const smaller = Math.max(fitting < quota ? fitting : 0, 4 * source.dbSize, SMALLEST_SUGGESTION);
     return [
-        `Size: ${replicas} x a volume of ${storageSize} and a memory limit of ${resources.limits.memory}, of which ${resources.requests.memory} are requested, for a quota of ${rounded(quota)}.`,
+        `For a quota of ${rounded(quota)}, each new member gets a volume of ${storageSize} and a memory limit of ${resources.limits.memory}. It requests ${resources.requests.memory}.`,
         `  The chart has ${chartVolume ? `volumes of ${rounded(chartVolume)}` : "no volumes"} and ${chartMemory ? `a memory limit of ${chartMemory}` : "no memory limit"}.`,
         ...(smaller < quota && own.quotaBackendBytes === undefined
             ? [
