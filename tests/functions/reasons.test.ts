@@ -65,7 +65,7 @@ describe("reason codes", () => {
     it("do not advise waiting for a recovery from an ordinal without data", () => {
         const sentence = "WAITING: a recovery from the data of db-2 was requested, but it has no data";
         for (const status of [sentence, "text\nreason-code: wait-recovery-without-data"]) {
-            assert.match(findingFor(status).next, /recoverFrom ORDINAL/);
+            assert.match(findingFor(status).next, /recoverFrom 0 && pulumi up/);
         }
     });
 });
