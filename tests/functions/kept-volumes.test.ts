@@ -164,10 +164,12 @@ describe("kept volumes of several recovery generations", () => {
 
     it("claim nothing if the PVCs cannot be read a second time", () => {
         assert.deepEqual(decide(member(CONFIRMED, ...REPORTS), failing("kept_obstacle")).out, []);
+        assert.ok(!member(CONFIRMED).succeeds(`${failing("kube")}\ncluster_state_read; kept_obstacle data`));
     });
 
     it("report their generation, and when they joined it", () => {
         const { out } = decide(member().has("data/life", RECOVERED));
+        assert.equal(out.length, 1);
         assert.match(out[0]!, new RegExp(`^cluster_state_set member-0 foreign old ${HASH} \\d{10}$`));
     });
 
@@ -228,7 +230,26 @@ describe("kept volumes of several recovery generations", () => {
                 new Shell(["member/start"]).has("data/formed").clusterState(...NEW_STACK),
             ];
             restarts.forEach((shell, index) => assert.deepEqual(decide(shell).out, ["starts"], `case ${index}`));
-            assert.deepEqual(decide(own(...NEW_STACK), failing("cluster_state_read")).out, ["starts"]);
+            const outage = `cluster_state_read\n${failing("cluster_state_read")}`;
+            assert.deepEqual(decide(own(...NEW_STACK), outage).out, ["starts"]);
+        });
+
+        it("leave out the volumes that a confirmation does not name", () => {
+            const chosen = (...state: string[]) =>
+                own(...state).run(`${PVCS}\ncluster_state_read; kept_chosen data`).out;
+            assert.deepEqual(
+                [chosen("kept-volumes 1-11111111"), chosen()],
+                [["1-11111111"], ["0-00000000", "1-11111111"]],
+            );
+        });
+
+        it("do not start until the volume records the takeover", () => {
+            const state = [...NEW_STACK, report(0, "first"), report(1, "first")];
+            const failsFor = (name: string, file: string) =>
+                `${name}() { case "$*" in *"$DATA_ROOT/${file}"*) return 1 ;; esac; }`;
+            for (const code of [failsFor("rm", "formed"), failsFor("file_write_durable", "identity")]) {
+                assert.ok(!decide(own(...state), code).starts, code);
+            }
         });
 
         it("finish a step that the destroyed stack has begun", () => {

@@ -15,6 +15,7 @@ describe("a password that etcd would store but never accept", () => {
 
     it("is named with its key, and with the keys that the Secret has", () => {
         assert.match(problem(member().with({ PASSWORD_KEY: "root" })), /in the key 'root'. Its keys are: password\./);
+        assert.match(problem(new Shell(["member/start"])), /Its keys are: \. /);
         assert.match(problem(member().has(PASSWORD, "")), /has no password in the key 'password'/);
         for (const password of ["x".repeat(73), "a\nb", "a\tb", "a\r"]) {
             assert.match(problem(member().has(PASSWORD, password)), /more than 72 bytes, or a control character/);
@@ -27,18 +28,14 @@ describe("a password that etcd would store but never accept", () => {
             timeout() { echo sent >&3; }; root_post() { echo sent >&3; }; auth_set_password() { echo sent; }
             etcd_ctl_with_password() { echo sent >&3; }`;
         const attempts = [
-            "INHERITED=volume; inherit_finish",
+            "inherit_mark volume; INHERITED=volume; inherit_finish",
             "etcd_ctl() { :; }; auth_anonymous_read() { echo allowed; }; auth_verify",
             "etcd_ctl() { CTL_ERROR='authentication failed'; false; }; auth_anonymous_read() { echo refused; }; auth_verify",
         ];
         for (const attempt of attempts) {
-            const shell = member()
-                .has(PASSWORD, "")
-                .has("secrets/root-password/previous")
-                .has("data/inherited", "volume");
+            const shell = member().has(PASSWORD, "").has("secrets/root-password/previous");
             assert.deepEqual(shell.run(`${calls}\n${attempt}`).out, [], attempt);
             assert.match(shell.file("state/status")!, /no password in the key[^]*unready-password-unusable/);
-            assert.equal(shell.file("data/inherited"), "volume");
         }
     });
 
@@ -140,6 +137,7 @@ describe("a password reset", () => {
         assert.equal(shell.file("state/status"), undefined);
         assert.deepEqual(verify(shell.has("data/inherited", "unverified"), REJECTED), ["", "unverified", false]);
         assert.deepEqual(verify(member(), REJECTED), ["", undefined, false]);
+        assert.ok(!unverified().succeeds(`${failing("inherit_mark")}\ninherit_retry`));
     });
 
     it("that was requested for the next start is not ended by a login", () => {
