@@ -9,7 +9,7 @@ import { DATA_ROOT } from "../cluster/pod-report";
 import { memberAt, readView, type View } from "../cluster/view";
 import { upload } from "../commands/snapshot";
 import { Refusal } from "../support/errors";
-import { say } from "../support/output";
+import { printable, say, sayOnce } from "../support/output";
 import { alarmProblems } from "./chart-changes";
 import { isFrozen, setFrozen, withSource } from "./freeze";
 import { readProgress, record, type Migration } from "./progress";
@@ -22,8 +22,9 @@ const POLL_MS = 3000;
 /** Succeeds if the volume is readable, and has neither the snapshot, which its pod restores by itself, nor restored data. */
 const HAS_NO_COPY = `cd ${DATA_ROOT} && ls >/dev/null && [ ! -e ${COPY_NAME} ] && [ ! -e restoring ] && [ ! -e default.etcd ]`;
 
-const HAS_PASSWORD = `. /scripts/lib/env.sh && grep -qs . "$PASSWORD_FILE" && exit
-echo "its Secret has no password in the key $PASSWORD_KEY. Correct rootPasswordSecretKey or the Secret." >&2; exit 1`;
+/** Prints why the restore would refuse the root password. Pods of version 0.4.0 cannot tell, and restore without that check. */
+const PASSWORD_PROBLEM = `. /scripts/lib/env.sh
+if [ -e /scripts/lib/password.sh ]; then . /scripts/lib/password.sh && password_problem; fi`;
 
 /** Returns what it has verified, as lines for the user. */
 export async function copy(migration: Migration): Promise<string[]> {
@@ -100,13 +101,18 @@ async function failRollout({ kubectl, names }: Cluster): Promise<void> {
     await kubectl.run(["patch", "job", names.rollout, "--type=merge", `--patch=${patch}`]);
 }
 
-/** The update's own time limit bounds this wait. */
+/** The update's own time limit bounds this wait. A pod with an unusable password may be about to be replaced, so that is no error. */
 async function awaitPods({ cluster }: Migration, hasEnded: () => boolean): Promise<View> {
+    const report = sayOnce();
     for (; ; await sleep(POLL_MS)) {
         const isLast = hasEnded();
         const view = await readView(cluster).catch(() => undefined);
-        if (view?.statefulSet && view.members.every(({ report }) => report) && (!isLast || view.state?.formed)) {
-            return view;
+        if (view?.statefulSet && view.members.every((member) => member.report) && (!isLast || view.state?.formed)) {
+            const { status, stdout } = await cluster.shell(`${cluster.name}-0`, PASSWORD_PROBLEM);
+            if (status === 0 && stdout === "") {
+                return view;
+            }
+            report(`waiting: ${printable(stdout) || `${cluster.name}-0 does not answer`}`);
         }
         if (isLast) {
             throw new Error("pulumi up has ended, and the new pods do not wait for the snapshot.");
@@ -114,14 +120,13 @@ async function awaitPods({ cluster }: Migration, hasEnded: () => boolean): Promi
     }
 }
 
-/** What would otherwise fail only once the outage has begun. */
-async function checkBeforeFreezing({ cluster, old }: Migration): Promise<void> {
+/** The chart may have been upgraded since the plan. */
+async function checkBeforeFreezing({ old }: Migration): Promise<void> {
     const statefulSet = await readStatefulSet(old);
     const [problem] = alarmProblems({ statefulSet, pods: await readPods(old, statefulSet) });
     if (problem) {
         throw new Error(`${old.name} has changed. ${problem}`);
     }
-    await succeeding(cluster.shell(`${cluster.name}-0`, HAS_PASSWORD), "use the new cluster's root password");
 }
 
 async function transfer(migration: Migration, view: View): Promise<void> {

@@ -62,14 +62,23 @@ export function derivePlacement(statefulSet: V1StatefulSet, replicas: number): P
     return { settings, dropped: dropped.filter((item): item is string => Boolean(item)) };
 }
 
+/** The stack's config cannot hold the empty selector that means the same. */
+const ALL_NAMESPACES = { matchExpressions: [{ key: "kubernetes.io/metadata.name", operator: "Exists" }] };
+
 /** A term without a namespace means that of its pod, and the new pods may be in another. */
+function withNamespaces(term: V1PodAffinityTerm, namespace: string): V1PodAffinityTerm {
+    if (term.namespaceSelector) {
+        return { ...term, namespaceSelector: unlessEmpty(term.namespaceSelector) ?? ALL_NAMESPACES };
+    }
+    return { ...term, namespaces: term.namespaces ?? [namespace] };
+}
+
 function rulesAboutOthers(
     rules: V1PodAffinity | undefined,
     isOwn: (term: V1PodAffinityTerm) => boolean,
     namespace: string,
 ): V1PodAffinity | undefined {
-    const anchored = (term: V1PodAffinityTerm) =>
-        (term.namespaces ?? term.namespaceSelector) ? term : { ...term, namespaces: [namespace] };
+    const anchored = (term: V1PodAffinityTerm) => withNamespaces(term, namespace);
     const required = rules?.requiredDuringSchedulingIgnoredDuringExecution?.filter((term) => !isOwn(term));
     const preferred = rules?.preferredDuringSchedulingIgnoredDuringExecution?.filter(
         ({ podAffinityTerm }) => !isOwn(podAffinityTerm),

@@ -13,6 +13,8 @@ import { readOwnAccess, withEtcd } from "./tunnel";
 /** The new members' data is not that of the source, so running the command again cannot help. */
 export class OutdatedCopy extends Error {}
 
+const NOT_A_COPY = "the new members have data that this command did not copy.";
+
 /** Runs `work` on the keys that differ between the source and its copy. */
 export async function withDifferences<T>(
     migration: Migration,
@@ -20,7 +22,7 @@ export async function withDifferences<T>(
 ): Promise<T> {
     const { frozen } = migration.progress;
     if (!frozen) {
-        throw new OutdatedCopy("the new members have data that this command did not copy.");
+        throw new OutdatedCopy(NOT_A_COPY);
     }
     const access = await readOwnAccess(await readView(migration.cluster));
     return withSource(migration, (source) =>
@@ -36,11 +38,12 @@ export async function withDifferences<T>(
  */
 export async function verifyCopy(migration: Migration): Promise<string[]> {
     const { state } = await readView(migration.cluster);
-    if (!state?.recovered?.endsWith(` ${COPY_NAME}`)) {
-        throw new OutdatedCopy("the new members have data that this command did not copy.");
-    }
     return withDifferences(migration, async (differences, source, target) => {
         const { equal, writtenOnNew, deletedOnNew } = differences;
+        // After a recovery of the copy, only its keys show where it came from.
+        if (equal === 0 && !state?.recovered?.endsWith(` ${COPY_NAME}`)) {
+            throw new OutdatedCopy(NOT_A_COPY);
+        }
         const changedOnNew = [...writtenOnNew, ...deletedOnNew.filter(hasNoLease)];
         const { deleted, expired, lost } = await classifyChanges(migration, differences, source);
         if (lost.length > 0 && changedOnNew.length === 0) {

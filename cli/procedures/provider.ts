@@ -34,11 +34,16 @@ export async function requireProviderCluster(stack: Stack, selection: Selection)
     if (provided?.id === selected?.id) {
         return provided;
     }
+    const problem = `kubectl would use ${describe(selected)}, but the provider of stack ${stack.name} uses ${describe(provided)}.`;
+    if (context === undefined && selection.context !== undefined && selection.kubeconfig === undefined) {
+        throw new Refusal(
+            `${problem} The stack names no context, so Pulumi uses the current one. Continue only if the stack is on ${selection.context}.`,
+            `kubectl config use-context ${quoted(selection.context)}`,
+        );
+    }
     const remedy =
         kubeconfig === undefined && selection.kubeconfig !== undefined
             ? `Pulumi does not get --kubeconfig. Omit that option, or if the file leads to this stack's cluster, first run: export KUBECONFIG=${quoted(selection.kubeconfig)}`
             : `Select the cluster of the stack's settings kubernetes:context and ${KUBECONFIG} with --context and --kubeconfig.`;
-    throw new Refusal(
-        `kubectl would use ${describe(selected)}, but the provider of stack ${stack.name} uses ${describe(provided)}. ${remedy}`,
-    );
+    throw new Refusal(`${problem} ${remedy}`);
 }

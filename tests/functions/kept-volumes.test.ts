@@ -283,6 +283,16 @@ describe("the rollout beside kept volumes", () => {
         assert.match(cause("member-1 foreign old other 60"), /^foreign final .*choose which data to keep/);
     });
 
+    it("reports volumes with this stack's token only if they need a choice", () => {
+        const cause = (...state: string[]) =>
+            rollout("new False yes", "member-0 data same first 0", ...state)
+                .run(`${GIVEN}\nSTS_REPLICAS=2\ncause_of_foreign_volume 0 ''`)
+                .out.join();
+        const other = "member-1 data same other 60";
+        assert.match(cause(other), /^foreign final .*choose which data to keep/);
+        assert.deepEqual([cause(), cause(other, "formed unknown")], ["", ""]);
+    });
+
     it("ignores an old refusal of a volume that has been kept since", () => {
         const shell = rollout("new False yes", "member-0 data new", ...KEPT);
         assert.deepEqual(shell.run(`${GIVEN}\ncause_of_foreign_volume 0 'REFUSED: old'`).out, []);

@@ -24,7 +24,8 @@ export async function findKeptVolumes(
     options: OptionsIn<typeof KEPT_KEYS>,
 ): Promise<string | undefined> {
     const { namespace, adopt, initialClusterToken, confirmKeptVolumes, replicas } = options;
-    if (adopt || initialClusterToken !== undefined) {
+    const hasOwnToken = initialClusterToken !== undefined;
+    if (adopt || (hasOwnToken && confirmKeptVolumes === undefined)) {
         return undefined;
     }
     // By name, because a deployer need not have the permission to list them.
@@ -35,7 +36,9 @@ export async function findKeptVolumes(
     const left = pvcs.filter(isFromStatefulSet);
     const used = left.filter(({ status }) => status?.phase === "Bound");
     const confirmed = confirmKeptVolumes?.split(",") ?? [];
-    if (used.every((pvc) => confirmed.includes(confirmationPart(pvc)))) {
+    const named = used.filter((pvc) => confirmed.includes(confirmationPart(pvc)));
+    // The pods ignore the volumes that a confirmation leaves out, so a choice from before the destroy must not count again.
+    if (named.length === used.length || (hasOwnToken && named.length === 0)) {
         return undefined;
     }
     // The volumes of a StatefulSet that may exist must not be offered for deletion.

@@ -69,6 +69,30 @@ describe("three members of etcd 3.5.14 with TLS and auth", function () {
     });
 });
 
+describe("a copy with the wrong key of the root password's Secret", function () {
+    const values = { version: "3.5.14", replicas: 1, auth: true, leaseSeconds: LEASE_SECONDS };
+    const chart = useChart(this, new Chart(values, { rootPasswordSecret: "root" }));
+
+    it("fails before it stops any write", async () => {
+        await chart.stack.kubectl(
+            "create",
+            "secret",
+            "generic",
+            "root",
+            "--from-literal=etcd-root-password=new-password",
+        );
+        const { text } = await chart.run(chart.command, FAILED);
+        assert.match(text, /no password in the key 'password'[^]*writes were not stopped/);
+        await chart.application.worksAt(chart.endpoint);
+    });
+
+    it("succeeds in the next run after the correction", async () => {
+        await chart.stack.configure({ rootPasswordSecretKey: "etcd-root-password" });
+        const { endpoint } = JSON.parse((await chart.run(`${chart.command} -o json`, PAUSED)).stdout);
+        await chart.application.worksAt(endpoint);
+    });
+});
+
 describe("one member of etcd 3.5.14 without auth", function () {
     const chart = useChart(
         this,

@@ -107,6 +107,14 @@ describe("the options of a procedure", () => {
         assert.ok(await accepts(check({ kubeconfig: file("west") }, file("west"))));
     });
 
+    it("get a command if the stack names no context", async () => {
+        const stack = { name: "old", config: async () => ({}) } as unknown as Stack;
+        await assert.rejects(
+            requireProviderCluster(stack, { context: "test" }),
+            /Next: kubectl config use-context test/,
+        );
+    });
+
     it("are refused if they select another cluster, also under the same context name", async () => {
         await assert.rejects(check({ kubeconfig: file("west") }), /prod.west.*prod.east.*export KUBECONFIG=/);
         assert.ok(!(await accepts(check({ context: "test" }))));

@@ -94,6 +94,13 @@ describe("a chart with small volumes under a large quota", () => {
         assert.match(single, /Not carried over:[^]*spread over kubernetes.io.hostname[^]*anti-affinity to other pods/);
     });
 
+    it("keeps an affinity to pods in all namespaces, which the config cannot hold as an empty selector", () => {
+        const term = { labelSelector: { matchLabels: { app: "cache" } }, namespaceSelector: {}, topologyKey: "rack" };
+        const pod = { affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } };
+        const words = leaves("memberAffinity", changesOf(sourceOf({ ...values, pod })).memberAffinity);
+        assert.match(words.join(), /namespaceSelector.*=Exists/);
+    });
+
     it("is copied while a member is down, whether or not the chart still lists it", () => {
         const down = { ...source, down: ["shop-etcd-1"] };
         const [first, second, third] = source.members;

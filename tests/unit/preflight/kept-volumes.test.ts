@@ -38,6 +38,13 @@ describe("a new stack beside existing PVCs", () => {
         assert.equal(await refusal(pvcs, { confirmKeptVolumes: "0-0bcdef01,1-1bcdef01" }), "");
     });
 
+    it("stops for an earlier choice of some volumes, also with the old token", async () => {
+        const withToken = (confirmKeptVolumes: string) =>
+            refusal([pvc(0), pvc(1)], { initialClusterToken: "saved", confirmKeptVolumes });
+        assert.match(await withToken("1-1bcdef01"), /does not name all[^]*0-0bcdef01,1-1bcdef01 &&/);
+        assert.equal(await withToken("0-00000000"), "");
+    });
+
     it("starts empty without a pending PVC of a higher ordinal, which would block the bootstrap", async () => {
         assert.match(await refusal([pvc(0), pvc(4, "Pending")]), /delete pvc datadir-db-0 datadir-db-4 &&/);
     });

@@ -139,11 +139,13 @@ cause_of_running_pod() {
 # cause_of_foreign_volume ORDINAL STATUS: what to do if the pod refuses another cluster's data. The cluster state decides, because
 # the kubelet drops the events of a pod that has been unready for long. An outdated pod may not know confirmKeptVolumes yet.
 cause_of_foreign_volume() {
-    local report obstacle class=final
+    local report obstacle='' class=final
     report=$(cluster_state_get "member-$1" | cut -d ' ' -f 1)
     if pods_is_outdated "$1" && [ -n "$(cluster_state_get kept-volumes)" ]; then class='wait'; fi
-    if [ "$report" = foreign ] && [ -z "$(cluster_state_get formed)" ]; then
-        obstacle=$(kept_obstacle foreign) || true
+    case "$report $(cluster_state_get formed)" in
+        'foreign ' | 'data ') obstacle=$(kept_obstacle "$report") || true ;;
+    esac
+    if { [ "$report" = foreign ] && [ -z "$(cluster_state_get formed)" ]; } || text_contains confirm= "$obstacle"; then
         if text_contains missing= "$obstacle"; then class='wait'; fi
         printf 'foreign %s REFUSED: its volume holds data of another cluster, such as a destroyed stack. Nothing was changed. %s' "$class" "$(kept_steps "$obstacle")"
     elif [ "$report" != data ] && [ "$(reason_code "$2")" = refused-other-cluster ]; then
