@@ -2,7 +2,7 @@
 import type { V1ConfigMap } from "@kubernetes/client-node";
 
 import { namesOf } from "../../components/etcd-cluster/names";
-import { Stack } from "../procedures/stack";
+import { Stack } from "../stack/stack";
 import { NoCluster, UsageError } from "../support/errors";
 import { Cluster, selectionFlags, type Connection, type Selection } from "./cluster";
 import { kubectlWith, waitForExit, succeeding, type Kubectl } from "./kubectl";

@@ -14,8 +14,8 @@ import { forget, locate, readProgress, record, refuseIfProgressed, type Migratio
 import { readOwnAccess, saveOwnSnapshot, withEtcd } from "../migration/tunnel";
 import { withDifferences } from "../migration/verification";
 import { carryOut, type Plan, type Result } from "../plans/plan";
-import { requireProviderCluster } from "../procedures/provider";
-import { hasStack, Stack } from "../procedures/stack";
+import { requireProviderCluster } from "../stack/provider";
+import { hasStack, Stack } from "../stack/stack";
 import { afterFirstChange, NoCluster, Refusal } from "../support/errors";
 import { quoted, say } from "../support/output";
 import type { ProcedureOptions } from "./procedure";

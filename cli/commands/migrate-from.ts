@@ -21,7 +21,7 @@ import { checkStorageClass } from "../migration/storage-class";
 import { describeTraffic, measureTraffic } from "../migration/traffic";
 import { NO_HELM_UPGRADE, OWN_SETTINGS_WIN, planMigration } from "../plans/migration";
 import { carryOut, type Plan, type Result } from "../plans/plan";
-import { hasStack, Stack } from "../procedures/stack";
+import { hasStack, Stack } from "../stack/stack";
 import { afterFirstChange, EXIT, Refusal } from "../support/errors";
 import { say } from "../support/output";
 import type { ProcedureOptions } from "./procedure";

@@ -6,7 +6,7 @@ import { appliedSettings } from "../procedures/applied";
 import { findOwnSecret, rotateOwnSecret } from "../procedures/own-secret";
 import { diffSettings, type Procedure } from "../procedures/procedure";
 import { runProcedure } from "../procedures/run";
-import { hasStack, Stack } from "../procedures/stack";
+import { hasStack, Stack } from "../stack/stack";
 import type { SafetyOptions } from "../plans/plan";
 import { EXIT } from "../support/errors";
 import { print } from "../support/output";
@@ -19,7 +19,7 @@ export async function perform(procedure: Procedure, options: ProcedureOptions): 
     const stack = options.print || !hasStack() ? undefined : await Stack.select(options.stack);
     if (stack) {
         // eslint-disable-next-line @typescript-eslint/no-require-imports -- most commands need no YAML, which takes time to load
-        const { requireProviderCluster } = require("../procedures/provider") as typeof import("../procedures/provider");
+        const { requireProviderCluster } = require("../stack/provider") as typeof import("../procedures/provider");
         await requireProviderCluster(stack, options);
     }
     const cluster = stack ? await clusterOfStack(stack, options) : await selectCluster(options, !options.print);

@@ -3,7 +3,7 @@ import * as fs from "fs";
 
 import { parse } from "yaml";
 
-import { findProject, type Stack } from "../procedures/stack";
+import { findProject, type Stack } from "../stack/stack";
 
 export type OwnSettings = Record<string, string | undefined>;
 

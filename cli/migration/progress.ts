@@ -2,9 +2,9 @@
 import type { Cluster, Selection } from "../cluster/cluster";
 import { findCluster } from "../cluster/select";
 import type { Change } from "../procedures/procedure";
-import { requireProviderCluster } from "../procedures/provider";
+import { requireProviderCluster } from "../stack/provider";
 import { PROGRESS_KEY } from "../procedures/run";
-import type { Stack } from "../procedures/stack";
+import type { Stack } from "../stack/stack";
 import { Refusal, UsageError } from "../support/errors";
 import { quoted } from "../support/output";
 import type { Method } from "./method";

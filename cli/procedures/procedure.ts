@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "util";
 
 import type { PublishedSettings } from "../../components/etcd-cluster/rollout/published-settings";
 import type { Cluster } from "../cluster/cluster";
-import type { Stack } from "./stack";
+import type { Stack } from "../stack/stack";
 
 /** `isRotating` means that the root password's Secret also holds the previous password. */
 export type Settings = PublishedSettings & { isRotating?: boolean };

@@ -7,7 +7,7 @@ import { EXIT, Refusal } from "../support/errors";
 import { print, say } from "../support/output";
 import { appliedSettings, resumedSettings } from "./applied";
 import { diffSettings, planSteps, type Procedure, type Settings, type Step } from "./procedure";
-import type { Stack } from "./stack";
+import type { Stack } from "../stack/stack";
 
 export const PROGRESS_KEY = "stack:procedure";
 

@@ -12,7 +12,7 @@ import { readsInput } from "../../../cli/commands/etcdctl";
 import { withoutCrashDetails } from "../../../cli/commands/report";
 import { describe as describeStatus, buildStatus } from "../../../cli/commands/status";
 import { findSecretManager } from "../../../cli/procedures/own-secret";
-import { hasStack } from "../../../cli/procedures/stack";
+import { hasStack } from "../../../cli/stack/stack";
 import { chooseExitCode, NoCluster } from "../../../cli/support/errors";
 import { nextRunOf } from "../../../components/etcd-cluster/config/cron";
 import { CHECKOUT } from "../../../tools/support/paths";

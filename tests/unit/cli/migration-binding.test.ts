@@ -6,8 +6,8 @@ import * as path from "path";
 
 import { requireSameObjects } from "../../../cli/migration/binding";
 import type { Migration } from "../../../cli/migration/progress";
-import { requireProviderCluster } from "../../../cli/procedures/provider";
-import type { Stack } from "../../../cli/procedures/stack";
+import { requireProviderCluster } from "../../../cli/stack/provider";
+import type { Stack } from "../../../cli/stack/stack";
 import { Refusal } from "../../../cli/support/errors";
 
 const accepts = (check: Promise<unknown>) =>

@@ -8,7 +8,7 @@ import type { OwnSettings } from "../../../cli/migration/own-settings";
 import { readStatefulSet, type Source } from "../../../cli/migration/source";
 import { checkStorageClass } from "../../../cli/migration/storage-class";
 import { planMigration } from "../../../cli/plans/migration";
-import { leaves } from "../../../cli/procedures/stack";
+import { leaves } from "../../../cli/stack/stack";
 import { Refusal } from "../../../cli/support/errors";
 import { formatProblem } from "../../../components/etcd-cluster/config/problem";
 import { ALLOWED_FLAG_VERSIONS } from "../../../components/etcd-cluster/server/flag-checks";

@@ -19,7 +19,7 @@ const load = (file: string) => `require(${JSON.stringify(require.resolve(`../../
 const CALLS = {
     kubectl: `const { Forward } = ${load("cluster/forward")};
         new Forward({ kubectl: ${load("cluster/kubectl")}.kubectlWith([]) }).start("pod");`,
-    pulumi: `${load("procedures/stack")}.Stack.select("dev").then((stack) => stack.up([]));`,
+    pulumi: `${load("stack/stack")}.Stack.select("dev").then((stack) => stack.up([]));`,
 };
 
 describe("a command that is killed", () => {

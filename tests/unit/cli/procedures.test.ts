@@ -4,7 +4,7 @@ import * as os from "os";
 
 import { diffSettings, planSteps, type Procedure, type Settings } from "../../../cli/procedures/procedure";
 import { CA_ROTATION, loginRotation } from "../../../cli/procedures/rotations";
-import { isAbandoned } from "../../../cli/procedures/stack";
+import { isAbandoned } from "../../../cli/stack/stack";
 import { storageMigration } from "../../../cli/procedures/storage-migration";
 import { tlsMigration } from "../../../cli/procedures/tls-migration";
 import { FORMAT_2_INPUTS } from "../../../components/etcd-cluster/compat/format-1";

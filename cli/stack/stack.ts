@@ -7,7 +7,7 @@ import * as path from "path";
 import { namesOf } from "../../components/etcd-cluster/names";
 import { collect, waitForExit, succeeding, type Outcome } from "../cluster/kubectl";
 import { interruptIfOrphaned } from "../support/orphans";
-import type { Change } from "./procedure";
+import type { Change } from "../procedures/procedure";
 
 /** Where the stack's etcd cluster is. */
 export interface Place {
