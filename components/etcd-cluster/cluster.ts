@@ -1,7 +1,7 @@
 /** The EtcdCluster component. Each feature registers its resources in its own directory; the pods run scripts/. */
 import * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdClusterArgs } from "./args";
+import type { EtcdClientOutputs, EtcdClusterArgs } from "./args";
 import { backupLocation, registerBackups, registerBackupSchedule, registerRestore } from "./backup";
 import { registerClients } from "./clients";
 import { input, resolved, type Options } from "./config/options";
@@ -10,6 +10,7 @@ import { registerDefragmentation } from "./defrag";
 import { registerDefaultImages } from "./images/select";
 import { registerPrerequisites, registerStatefulSet } from "./members";
 import { registerMonitoring } from "./monitoring";
+import { COMPONENT_TYPE, namesOf } from "./names";
 import { registerEndpoints } from "./network/endpoints";
 import { preflight } from "./preflight";
 import { warnIfRendering } from "./preflight/provider-settings";
@@ -37,12 +38,6 @@ import { validate } from "./validation/validate";
 import { logWarnings } from "./validation/warnings";
 
 /**
- * The type token differs from the package name, etcd-cluster. An alias could move a stack to a new token, but the stack
- * could then never return to an older version of this program.
- */
-const TYPE = "etcd:index:EtcdCluster";
-
-/**
  * A highly available etcd cluster on Kubernetes: a StatefulSet with its Services, RBAC, disruption budget, network
  * policies and credentials. Invalid arguments raise one `pulumi.RunError` at preview that lists every problem.
  */
@@ -63,6 +58,13 @@ export class EtcdCluster extends pulumi.ComponentResource {
     public readonly externalEndpoint!: pulumi.Output<string | undefined>;
     /** External client URL of each member, by ordinal. Empty without `memberServices`. */
     public readonly externalEndpoints!: pulumi.Output<string[]>;
+    /**
+     * The login of each application in the argument `clients`, by its name. A resource that uses one of these values is created
+     * after the user and its Secret exist.
+     */
+    public readonly clients!: Record<string, EtcdClientOutputs>;
+    /** Name of the Service behind `endpoint`. */
+    public readonly clientService!: pulumi.Output<string>;
     /** Name of the Secret that holds the root password under the key `rootPasswordSecretKey`. */
     public readonly rootPasswordSecret!: pulumi.Output<string>;
     /** The root password, as a Pulumi secret. Undefined with `rootPasswordSecret`, which the program never reads. */
@@ -109,7 +111,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
             PROTECTION,
         ];
         const problems = isUnresolved(args) ? awaited.then((found) => found.problems) : undefined;
-        super(TYPE, name, frozenInputs(args, options, problems), extended(TYPE, opts, extensions));
+        super(COMPONENT_TYPE, name, frozenInputs(args, options, problems), extended(COMPONENT_TYPE, opts, extensions));
         const secrets = awaited.then((found) => found.secrets);
         const context: Context = {
             name,
@@ -170,11 +172,13 @@ export class EtcdCluster extends pulumi.ComponentResource {
         registerDefragmentation(context, token, { rolledOut });
         registerReplacement(context, token, { rolledOut });
         registerMonitoring(context, expiries, { rolledOut, delivered });
-        children.finish(context, resumption.settled());
+        const afterAll = children.finish(context, resumption.settled());
 
         const outputs: Omit<EtcdCluster, keyof pulumi.ComponentResource> = {
             ...endpoints,
             caCert: pulumi.output(certificates?.ca),
+            clients: clients.outputs(afterAll),
+            clientService: afterAll(namesOf(options.name).clientService),
             rootPasswordSecret: pulumi.output(rootPasswordSecretName(options)),
             rootPassword: pulumi.output(credentials.rootPassword),
             initialClusterToken: token,

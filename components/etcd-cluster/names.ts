@@ -219,3 +219,15 @@ export const ordinalsOf = (count = MAX_REPLICAS): number[] => [...Array(count).k
 export const PASSWORD_KEY = "password";
 
 export const DEFAULT_NAMESPACE = "default";
+
+/**
+ * The type token differs from the package name, etcd-cluster. An alias could move a stack to a new token, but the stack
+ * could then never return to an older version of this program.
+ */
+export const COMPONENT_TYPE = "etcd:index:EtcdCluster";
+
+/** Limits a Pulumi command to the components, their children and the stack's pin, so that it spares a program's other resources. */
+export const OWN_TARGETS = "--target '**etcd:*:*Cluster**'";
+
+/** The command that recreates deleted objects, and reverts changes by kubectl. */
+export const REFRESHING_UPDATE = `pulumi up --refresh ${OWN_TARGETS}`;

@@ -25,6 +25,7 @@ func program(ctx *pulumi.Context) error {
 		return err
 	}
 	ctx.Export("endpoint", cluster.Endpoint)
+	ctx.Export("username", cluster.Clients.MapIndex(pulumi.String("orders")).Username())
 	return nil
 }
 

@@ -12,3 +12,4 @@ cluster = etcd.EtcdCluster(
 )
 
 pulumi.export("endpoint", cluster.endpoint)
+pulumi.export("username", cluster.clients["orders"].username)

@@ -9,3 +9,4 @@ const cluster = new EtcdCluster("etcd", {
 });
 
 export const endpoint = cluster.endpoint;
+export const username = cluster.clients.orders.username;

@@ -17,3 +17,4 @@ resources:
           access: [{ prefix: /orders/ }]
 outputs:
   endpoint: ${etcd.endpoint}
+  username: ${etcd.clients.orders.username}

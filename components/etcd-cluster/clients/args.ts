@@ -62,3 +62,13 @@ export interface ClientArgs {
      */
     clients?: Record<string, EtcdClient>;
 }
+
+/** Where an application finds its login. The password and the certificates are only in the Secret. */
+export interface EtcdClientOutputs {
+    /** Name of the Secret with the application's credentials. */
+    secretName: pulumi.Output<string>;
+    /** Namespace of that Secret. */
+    namespace: pulumi.Output<string>;
+    /** The etcd user that the Secret holds. A rotation of the login changes it. */
+    username: pulumi.Output<string>;
+}

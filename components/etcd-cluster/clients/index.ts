@@ -4,12 +4,15 @@ import type * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 
 import { input, resolved } from "../config/options";
+import { clientSecretName } from "../names";
 import type { Endpoints } from "../network/endpoints";
+import type { AfterAll } from "../shared/children";
 import { allOf, type After, type Context, type Stage } from "../shared/context";
 import { certificateSources } from "../shared/tls-sources";
 import { clientCertificate } from "../tls/cert-manager";
 import { registerSignedCertificate, type Certificates } from "../tls/generated-certificates";
 import { isUnresolved } from "../util/unresolved";
+import type { EtcdClientOutputs } from "./args";
 import type { ClientLayout } from "./fields";
 import { isIssuedTo } from "./issuance";
 import { clientSecret, userListNames, userListSecret, type Login } from "./secrets";
@@ -41,6 +44,8 @@ export interface Clients {
     /** The Secret that lists the users for the rollout to create. Empty without `clients`. */
     userList: pulumi.Resource[];
     logins?: Logins;
+    /** The map itself is plain. As one Output, it would be unknown for every application in a preview that adds a client. */
+    outputs: (afterAll: AfterAll) => Record<string, EtcdClientOutputs>;
     /** Registers the applications' Secrets, whose users the rollout creates. `expiries` are those of their generated certificates. */
     registerSecrets: (after: After<"rolledOut">) => {
         delivered: Stage;
@@ -55,7 +60,7 @@ export function registerClients(
     certificates: Certificates | undefined,
 ): Clients {
     if (options.layout.clients.length === 0) {
-        return { userList: [], registerSecrets: () => ({ delivered: [], expiries: {} }) };
+        return { userList: [], outputs: () => ({}), registerSecrets: () => ({ delivered: [], expiries: {} }) };
     }
     const clients = options.layout.clients.map((client) => ({
         client,
@@ -103,6 +108,18 @@ export function registerClients(
         }
         return { delivered, expiries };
     };
+    const outputs = (afterAll: AfterAll) =>
+        Object.fromEntries(
+            clients.map(({ client, logins }) => [
+                client.name,
+                {
+                    secretName: afterAll(clientSecretName(options.name, client.name)),
+                    // The normalized `clients` would be unknown with any other client's unknown value.
+                    namespace: afterAll(client.namespace ?? input(options, "namespace")).apply((text) => text.trim()),
+                    username: afterAll(logins[0]!.user),
+                },
+            ]),
+        );
     const users = clients.flatMap(({ logins }) => logins.map(({ user }) => user));
-    return { userList: [userList], logins: { secretName, users }, registerSecrets };
+    return { userList: [userList], logins: { secretName, users }, outputs, registerSecrets };
 }

@@ -8,8 +8,16 @@ import type { Extension } from "./extension";
 import { protectedDuringJoin } from "./join-protection";
 import { PERMANENT } from "./protection";
 
+/**
+ * Makes a value depend on the last resource, which is never replaced. A Job or a Secret is deleted before it
+ * is replaced, and Pulumi may then delete the resources that use its outputs too.
+ */
+export type AfterAll = (value: pulumi.Input<string>) => pulumi.Output<string>;
+
 /** Call `finish` after all other resources are registered. The last resource also waits for `pending`. */
-export function trackChildren(name: string): Extension & { finish(context: Context, pending: Promise<void>): void } {
+export function trackChildren(
+    name: string,
+): Extension & { finish(context: Context, pending: Promise<void>): AfterAll } {
     const all: pulumi.Resource[] = [];
     let found: (clusterState: pulumi.Resource) => void;
     const clusterState = new Promise<pulumi.Resource>((resolve) => (found = resolve));
@@ -30,9 +38,10 @@ export function trackChildren(name: string): Extension & { finish(context: Conte
             const register = (opts: pulumi.ResourceOptions) => {
                 const others = [...all];
                 const dependsOn = pending.then(() => others);
-                registerLast(context, { ...opts, dependsOn });
+                return registerLast(context, { ...opts, dependsOn });
             };
-            pulumi.output(protectedDuringJoin(context.options, register));
+            const last = pulumi.output(protectedDuringJoin(context.options, register));
+            return (value) => last.apply(({ urn }) => urn).apply(() => pulumi.output(value));
         },
     };
 }
@@ -43,7 +52,7 @@ export function trackChildren(name: string): Extension & { finish(context: Conte
  * With `--continue-on-error`, the engine skips it after any failure. It would then delete the previous scripts and keys, which
  * running pods still mount, unless the program fails.
  */
-function registerLast({ name, parent }: Context, opts: pulumi.ResourceOptions): void {
+function registerLast({ name, parent }: Context, opts: pulumi.ResourceOptions): pulumi.Stash {
     const last = new pulumi.Stash(`${name}-complete`, { input: true }, { parent, ...PERMANENT, ...opts });
     pulumi.output(isUnknownInUpdate(last.output)).apply((isSkipped) => {
         if (isSkipped) {
@@ -52,4 +61,5 @@ function registerLast({ name, parent }: Context, opts: pulumi.ResourceOptions): 
             );
         }
     });
+    return last;
 }

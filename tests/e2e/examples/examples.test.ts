@@ -69,6 +69,10 @@ describe("examples", function () {
                 for (const [cluster, application] of Object.entries(MADE[name] ?? ONE)) {
                     await assertOpens(namespace, cluster, application);
                 }
+                if (!(name in MADE)) {
+                    const { username } = await secretOf({ namespace, name: "infra-etcd-cluster" }, "orders");
+                    assert.equal((await pulumi("stack", "output", "username")).stdout.trim(), username);
+                }
             } finally {
                 await kubectl("delete", "namespace", namespace, "--wait=false");
             }
