@@ -6,8 +6,17 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { providerSettings, type ProviderSettings } from "../components/etcd-cluster/preflight/provider-settings";
+import {
+    explicitProviderOf,
+    providerSettingsOf,
+    type ProviderSettings,
+} from "../components/etcd-cluster/preflight/provider-settings";
+import { withHooks } from "../components/etcd-cluster/shared/extension";
+import { resourceHook } from "../components/etcd-cluster/util/hooks";
+import { quoted } from "../components/etcd-cluster/util/quoted";
+import { unknownOutput } from "../components/etcd-cluster/util/sdk-internals";
 import { targetOf, type Target } from "./kubeconfig";
+import { PIN_TYPE, type ConfigLayout } from "./records";
 
 /** Stored in state. `ambient` means that the stack named no context and used the current one. */
 interface RecordedCluster {
@@ -19,11 +28,9 @@ interface RecordedCluster {
 const isNamed = ({ context, kubeconfig }: ProviderSettings, target?: Target) =>
     context !== undefined || kubeconfig !== undefined || (target !== undefined && target.context === undefined);
 
-const shellQuote = (text: string) => (/^[\w.@:/-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`);
-
 const set = (key: string, value: string) => `pulumi config set ${key} ${value}`;
 const contextCommand = (target?: Target) =>
-    `  ${set("kubernetes:context", target?.context ? shellQuote(target.context) : "NAME")}`;
+    `  ${set("kubernetes:context", target?.context ? quoted(target.context) : "NAME")}`;
 const ACCEPTED_CLUSTER_KEY = "stack:kubernetesCluster";
 
 /** The error for a new stack that names no context. */
@@ -48,6 +55,7 @@ export function clusterChangedError(
     recorded: RecordedCluster,
     now: RecordedCluster,
     target?: Target,
+    isExplicit = false,
 ): string | undefined {
     // An explicitly named cluster overrides one that was recorded only because it was current.
     if (recorded.cluster === undefined || recorded.cluster === now.cluster || (recorded.ambient && !now.ambient)) {
@@ -55,75 +63,109 @@ export function clusterChangedError(
     }
     const lead = `refused, nothing was changed: this stack is on the Kubernetes cluster ${recorded.cluster}, but`;
     if (target === undefined) {
-        return `${lead} the kubeconfig selects no cluster. Restore the kubeconfig that the stack used, and set kubernetes:context.`;
+        return `${lead} the kubeconfig selects no cluster. Restore the kubeconfig that the stack used${isExplicit ? "" : ", and set kubernetes:context"}.`;
     }
     return [
         `${lead} ${target.context === undefined ? "this pod runs on" : `context ${target.context} leads to`} ${target.id} (${target.server}). Set the context of the original cluster:`,
-        `  ${set("kubernetes:context", "NAME")}`,
+        isExplicit
+            ? "  in your program, as the provider's context or kubeconfig"
+            : `  ${set("kubernetes:context", "NAME")}`,
         "Or, only if this is the same cluster with a new CA or address:",
-        `  ${set(ACCEPTED_CLUSTER_KEY, shellQuote(target.id))}`,
+        `  ${set(ACCEPTED_CLUSTER_KEY, quoted(target.id))}`,
         "To run etcd on the other cluster too, create another stack with pulumi stack init.",
     ].join("\n");
 }
 
+/** The cluster that the provider of the pinned resource selects. */
+interface Selected extends RecordedCluster {
+    target?: Target;
+    isExplicit: boolean;
+    /** A preview may not know the kubeconfig yet. The update does. */
+    isUnknown: boolean;
+}
+
+async function readSelected(resource: pulumi.Resource): Promise<Selected> {
+    const isExplicit = explicitProviderOf(resource) !== undefined;
+    const settings = await providerSettingsOf(resource);
+    const target = settings && targetOf(settings);
+    return {
+        target,
+        isExplicit,
+        isUnknown: isExplicit && settings === undefined && pulumi.runtime.isDryRun(),
+        cluster: target?.id,
+        ambient: isExplicit || settings === undefined || isNamed(settings, target) ? undefined : true,
+    };
+}
+
+/** The error if the stack must not use the selected cluster. `accepted` is the value of ACCEPTED_CLUSTER_KEY. */
+export function refusalOf(recorded: RecordedCluster, selected: Selected, accepted?: string): string | undefined {
+    const { target, isExplicit, isUnknown } = selected;
+    if (isUnknown || (accepted !== undefined && accepted === target?.id)) {
+        return undefined;
+    }
+    if (accepted !== undefined && target !== undefined) {
+        return `${ACCEPTED_CLUSTER_KEY} is ${accepted}, but the selected Kubernetes cluster is ${target.id} (${target.server}). Nothing was changed. Select the right cluster, or remove the key (pulumi config rm ${ACCEPTED_CLUSTER_KEY}).`;
+    }
+    return clusterChangedError(recorded, selected, target, isExplicit);
+}
+
 /** Records the Kubernetes cluster in state. Its hook refuses a different one. */
 class ClusterOfStack extends pulumi.ComponentResource {
-    constructor(now: RecordedCluster, target: Target | undefined, accepted: string | undefined) {
-        const hook = new pulumi.ResourceHook(
-            "kubernetes-cluster",
-            async ({ oldInputs, newInputs }) => {
-                const error =
-                    accepted === target?.id && accepted
-                        ? undefined
-                        : clusterChangedError(oldInputs as RecordedCluster, newInputs as RecordedCluster, target);
-                if (error !== undefined) {
-                    throw new Error(error);
-                }
-            },
-            { onDryRun: true },
-        );
-        super("etcd:stacks:KubernetesCluster", "kubernetes", { ...now }, { hooks: { beforeUpdate: [hook] } });
+    constructor(selected: Promise<Selected>, layout: ConfigLayout) {
+        const accepted = pulumi.runtime.getConfig(ACCEPTED_CLUSTER_KEY) || undefined;
+        const hook = resourceHook("kubernetes-cluster", async ({ oldInputs = {} }) => {
+            const error = refusalOf(oldInputs, await selected, accepted);
+            if (error !== undefined) {
+                throw new Error(error);
+            }
+        });
+        const inputs = {
+            ...layout,
+            cluster: selected.then(({ cluster, isUnknown }) => (isUnknown ? unknownOutput() : cluster)),
+            ambient: selected.then(({ ambient }) => ambient),
+            // Hooks run only for a change, so a wrong value of the key must be one.
+            mismatch: selected.then(({ cluster = accepted }) => (cluster === accepted ? undefined : accepted)),
+        };
+        super(PIN_TYPE, "kubernetes", inputs, { hooks: { beforeCreate: [hook], beforeUpdate: [hook] } });
         this.registerOutputs({});
     }
 }
 
-/**
- * Calls `create` with options that delay the resource until the Kubernetes cluster is verified. Throws a pulumi.RunError if
- * `stack:kubernetesCluster` names a different cluster.
- */
-export function onClusterOfStack<T extends pulumi.Resource>(create: (opts: pulumi.ComponentResourceOptions) => T): T {
-    const settings = providerSettings();
-    const target = targetOf(settings);
-    const accepted = pulumi.runtime.getConfig(ACCEPTED_CLUSTER_KEY) || undefined;
-    if (accepted !== undefined && target !== undefined && accepted !== target.id) {
-        throw new pulumi.RunError(
-            `${ACCEPTED_CLUSTER_KEY} is ${accepted}, but the selected Kubernetes cluster is ${target.id} (${target.server}). Nothing was changed. Set kubernetes:context to the right cluster, or remove the key (pulumi config rm ${ACCEPTED_CLUSTER_KEY}).`,
-        );
-    }
-    const named = isNamed(settings, target);
-    const record = new ClusterOfStack(
-        { cluster: target?.id, ...(!named && { ambient: true as const }) },
-        target,
-        accepted,
-    );
+const CANNOT_PIN =
+    "this stack is not pinned to its Kubernetes cluster, because the program cannot read the cluster from the provider's settings. If they change, pulumi up may create a second etcd cluster elsewhere. To pin the stack, give the provider a kubeconfig and a context.";
+
+/** Calls `create` with options that delay the resource until the Kubernetes cluster of its provider is verified. */
+export function onClusterOfStack<T extends pulumi.Resource>(
+    create: (opts: pulumi.ComponentResourceOptions) => T,
+    opts: pulumi.ComponentResourceOptions = {},
+    layout: ConfigLayout = {},
+): T {
+    // The provider may be inherited from a parent, so only the resource knows it.
+    let onCreated: (resource: pulumi.Resource) => void;
+    const selected = new Promise<pulumi.Resource>((resolve) => (onCreated = resolve)).then(readSelected);
+    const record = new ClusterOfStack(selected, layout);
     // Depending on the component itself would not wait: the SDK waits for a component's children, and this one has none.
-    const dependsOn = record.urn.apply(() => []);
-    if (named) {
-        return create({ dependsOn });
-    }
-    const created = create({ dependsOn, hooks: { beforeCreate: [refuseUnnamed(target)] } });
+    const { dependsOn } = pulumi.mergeOptions(opts, { dependsOn: record.urn.apply(() => []) });
+    const created = create(withHooks({ ...opts, dependsOn }, { beforeCreate: [refuseUnnamed(selected)] }));
+    onCreated!(created);
     // The URN resolves only if the hook did not refuse, so a new stack does not get both messages.
-    created.urn.apply(() => void pulumi.log.warn(unnamedContextWarning(target), record));
+    created.urn.apply(async () => {
+        const { ambient, target, isExplicit, isUnknown } = await selected;
+        if (ambient) {
+            await pulumi.log.warn(unnamedContextWarning(target), record);
+        } else if (isExplicit && !isUnknown && target === undefined) {
+            await pulumi.log.warn(CANNOT_PIN, record);
+        }
+    });
     return created;
 }
 
 /** Runs only on create, so existing stacks get the warning instead. */
-function refuseUnnamed(target?: Target): pulumi.ResourceHook {
-    return new pulumi.ResourceHook(
-        "kubernetes-cluster-named",
-        async () => {
+function refuseUnnamed(selected: Promise<Selected>): pulumi.ResourceHook {
+    return resourceHook("kubernetes-cluster-named", async () => {
+        const { ambient, target } = await selected;
+        if (ambient) {
             throw new Error(unnamedContextError(target));
-        },
-        { onDryRun: true },
-    );
+        }
+    });
 }

@@ -1,32 +1,41 @@
 /** Warns about stack configuration that does not reach the component as the user wrote it. */
 import * as fs from "fs";
-import * as path from "path";
 
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../components";
+import { KEYS } from "../components/etcd-cluster/features";
+import { Project } from "./project";
 import { conversionWarnings } from "./yaml-conversions";
 
-/** The names of the repository and of the package, which users mistake for the project's. */
-const WRONG_PREFIX = /^(?:pulumi-etcd|etcd-cluster):(.*)$/;
+/** The names of this repository's project, of the repository and of the package, which users mistake for their prefix. */
+const LIKELY_PREFIXES = ["etcd", "pulumi-etcd", "etcd-cluster"];
 
-export function warnAboutConfig(project: string, args: EtcdClusterArgs): void {
-    const file = process.env.PULUMI_OPTION_CONFIG_FILE ?? path.join(__dirname, `../Pulumi.${pulumi.getStack()}.yaml`);
+export function warnAboutConfig(namespace: string, args: EtcdClusterArgs, ownKeys: string[]): void {
+    const project = pulumi.getProject();
+    const keys = Object.keys(pulumi.runtime.allConfig()).filter(
+        (key) => !ownKeys.some((own) => key === `${project}:${own}`),
+    );
+    const file = Project.find()?.configFile(pulumi.getStack());
     const warnings = [
-        ...prefixWarnings(Object.keys(pulumi.runtime.allConfig()), project),
-        ...conversionWarnings(readIfPossible(file), project, args),
+        ...prefixWarnings(keys, namespace, project),
+        ...conversionWarnings(file === undefined ? "" : readIfPossible(file), namespace, args),
     ];
     warnings.forEach((warning) => void pulumi.log.warn(warning));
 }
 
-/** A fork may have renamed the project to one of those names. */
-export const prefixWarnings = (keys: string[], project: string): string[] =>
-    keys
-        .filter((key) => WRONG_PREFIX.test(key) && !key.startsWith(`${project}:`))
-        .map(
-            (key) =>
-                `${key} is ignored, because settings have the prefix ${project}. Rename it to ${key.replace(WRONG_PREFIX, `${project}:$1`)}, or remove it.`,
-        );
+/** If the settings have a namespace of their own, a line that was copied from the manual sets a key of the project instead. */
+export function prefixWarnings(keys: string[], namespace: string, project = namespace): string[] {
+    return keys.flatMap((fullKey) => {
+        const [prefix = "", key = ""] = fullKey.split(":");
+        const isMeant = prefix === project ? (KEYS as string[]).includes(key) : LIKELY_PREFIXES.includes(prefix);
+        if (prefix === namespace || !isMeant) {
+            return [];
+        }
+        const otherwise = prefix === project ? "list it in ownKeys" : "remove it";
+        return `${fullKey} is ignored, because settings have the prefix ${namespace}. Rename it to ${namespace}:${key}, or ${otherwise}.`;
+    });
+}
 
 /** The stack may keep its configuration elsewhere. */
 function readIfPossible(file: string): string {

@@ -13,17 +13,18 @@ import { warnAboutConfig } from "./config-warnings";
 
 const SETTINGS = new Map<string, AnySetting>(EACH_SETTING);
 
-export function clusterArgs(config = new pulumi.Config()): EtcdClusterArgs {
+export function clusterArgs(config = new pulumi.Config(), ownKeys: string[] = []): EtcdClusterArgs {
     const prefix = `${config.name}:`;
     // Unknown keys are passed on too, so that the component reports typos.
     const set = Object.keys(pulumi.runtime.allConfig())
         .filter((key) => key.startsWith(prefix))
-        .map((key) => key.slice(prefix.length));
+        .map((key) => key.slice(prefix.length))
+        .filter((key) => !ownKeys.includes(key));
     const keys = [...new Set([...SETTINGS.keys(), ...set])];
     // Secrets are read as plain values so that they can be validated. The component marks them as secret again.
     const texts = keys.map((key) => [key, pulumi.runtime.getConfig(`${prefix}${key}`)] as const);
     const args = argsOfConfig(Object.fromEntries(texts));
-    warnAboutConfig(config.name, args);
+    warnAboutConfig(config.name, args, ownKeys);
     return args;
 }
 

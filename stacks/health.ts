@@ -5,23 +5,20 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 
-import { apiServerOf, membersOf, tryRequest } from "../components/etcd-cluster/preflight/api-server";
+import type { EtcdCluster } from "../components";
+import { membersOf, tryRequest } from "../components/etcd-cluster/preflight/api-server";
+import { connectTo, hasEngine } from "../components/etcd-cluster/preflight/connect";
 import { reportIgnoredRestart } from "../components/etcd-cluster/preflight/kubectl-rollout";
-import { providerSettings } from "../components/etcd-cluster/preflight/provider-settings";
-
-type Cluster = Record<"namespace" | "statefulSet" | "version", pulumi.Output<string>>;
+import { REFRESHING_UPDATE } from "../components/etcd-cluster/names";
 
 /** Warns if members are not Ready after the update. Stays silent if the API server does not answer. */
-export function warnIfUnhealthy(cluster: Cluster): void {
-    if (pulumi.runtime.isDryRun()) {
+export function warnIfUnhealthy(cluster: EtcdCluster): void {
+    if (pulumi.runtime.isDryRun() || !hasEngine()) {
         return;
     }
-    const settings = providerSettings();
-    // Loading the client library takes a second, which is free while the rollout runs.
-    cluster.statefulSet.apply(() => void tryRequest(apiServerOf(settings)));
     // The version resolves when the rollout has finished or was not needed.
     pulumi.all([cluster.namespace, cluster.statefulSet, cluster.version]).apply(async ([namespace, name]) => {
-        const api = await tryRequest(apiServerOf(settings));
+        const api = await connectTo(cluster);
         if (api === undefined) {
             return;
         }
@@ -38,7 +35,7 @@ export function warnIfUnhealthy(cluster: Cluster): void {
 export function healthWarning(namespace: string, name: string, pods: V1Pod[]): string | undefined {
     const members = pods.filter(({ metadata }) => !metadata?.deletionTimestamp);
     if (members.length === 0) {
-        return `etcd is down: StatefulSet ${name} has no pods. If it was scaled to 0 or deleted, pulumi up --refresh starts the members again.`;
+        return `etcd is down: StatefulSet ${name} has no pods. If it was scaled to 0 or deleted, this starts the members again: ${REFRESHING_UPDATE}`;
     }
     const unready = members.filter(
         ({ status }) => !status?.conditions?.some((each) => each.type === "Ready" && each.status === "True"),

@@ -8,9 +8,9 @@ import * as path from "path";
 
 import { createHash, X509Certificate } from "crypto";
 import { isIPv6 } from "net";
-import { parse } from "yaml";
 
 import type { ProviderSettings } from "../components/etcd-cluster/preflight/provider-settings";
+import { parseYaml } from "./yaml";
 
 export interface Target {
     /** The kubeconfig context. Undefined inside a pod. */
@@ -65,10 +65,13 @@ export function readKubeconfig(
     };
 }
 
+/** The provider accepts a kubeconfig's content as well as its path. */
+export const isContent = (kubeconfig: string): boolean => /[\n{]/.test(kubeconfig);
+
 /** The parsed kubeconfigs, with absolute paths. Unreadable files are skipped. */
 function kubeconfigs({ kubeconfig }: ProviderSettings, env: NodeJS.ProcessEnv): Kubeconfig[] {
     const given = kubeconfig ?? env.KUBECONFIG;
-    if (given && /[\n{]/.test(given)) {
+    if (given && isContent(given)) {
         return parsed(() => given, process.cwd());
     }
     const files = given ? given.split(path.delimiter) : [defaultKubeconfig(env)];
@@ -85,7 +88,7 @@ function defaultKubeconfig({ HOME }: NodeJS.ProcessEnv): string {
 function parsed(read: () => string, directory: string): Kubeconfig[] {
     let config: Kubeconfig | null;
     try {
-        config = parse(read()) as Kubeconfig | null;
+        config = parseYaml(read()) as Kubeconfig | null;
     } catch {
         return [];
     }

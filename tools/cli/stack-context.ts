@@ -7,7 +7,7 @@ import * as os from "os";
 import * as path from "path";
 
 import type { ProviderSettings } from "../../components/etcd-cluster/preflight/provider-settings";
-import { readKubeconfig, targetOf } from "../../stacks/kubeconfig";
+import { isContent, readKubeconfig, targetOf } from "../../stacks/kubeconfig";
 import { CHECKOUT } from "../support/paths";
 import type { SelectedStack } from "./selected-stack";
 import { defaultKubeconfig } from "./target";
@@ -49,9 +49,6 @@ export function contextOf(stack: SelectedStack, requested?: string): { settings:
     }
     return { settings: { ...settings, context: target.context }, server: target.server };
 }
-
-/** The provider accepts a kubeconfig's content as well as its path. */
-const isContent = (kubeconfig: string) => /[\n{]/.test(kubeconfig);
 
 /** Resolves a path as the provider does, which runs in the checkout and expands `~`. */
 function resolved(kubeconfig: string | undefined): string | undefined {

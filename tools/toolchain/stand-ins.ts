@@ -23,7 +23,13 @@ export const STAND_INS = [
 const SOURCES = path.join(CHECKOUT, "tools/dev-cluster/providers");
 
 /** A bundle's inputs besides its sources: the npm packages, the kubeconfig reader, and the bundler's options. */
-const OTHER_INPUTS = ["package-lock.json", "tsconfig.json", "stacks/kubeconfig.ts", "tools/toolchain/stand-ins.ts"];
+const OTHER_INPUTS = [
+    "package-lock.json",
+    "tsconfig.json",
+    "stacks/kubeconfig.ts",
+    "stacks/yaml.ts",
+    "tools/toolchain/stand-ins.ts",
+];
 
 /**
  * Returns a directory for PATH with only these programs, so that it never hides an official one. Throws if bundling

@@ -28,6 +28,7 @@ import { providerValuesOf } from "./provider-settings";
 import { raisedRequestsWarning } from "./raised-requests";
 import { watchJob } from "./refused-job";
 import { isMigratedTo, refuseDeletedJob, refuseSecondClusterState, refuseSecondStatefulSet } from "./replacement";
+import { refuseSameName } from "./same-name";
 import { warnOfUnknownFields } from "./unknown-fields";
 
 /** Whether the live StatefulSet already has the volumes that `confirmStorageMigration` names. No hook runs early enough to ask that. */
@@ -80,8 +81,14 @@ export function preflight(name: string, context: () => Context): Extension {
     });
     const owner = hook("owner", true, async ({ urn }) => {
         const found = await known<string>(input(context().options, "namespace"));
-        const api = found === undefined ? undefined : await connect();
-        await (api && refuseSecondOwner(api, names(), found!, urn, await context().secrets));
+        if (found === undefined) {
+            return;
+        }
+        await refuseSameName(context(), found, urn);
+        const api = await connect();
+        if (api) {
+            await refuseSecondOwner(api, names(), found, urn, await context().secrets);
+        }
     });
     const keptVolumes = hook("kept-volumes", true, async () => {
         const { options, secrets } = context();

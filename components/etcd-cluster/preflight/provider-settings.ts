@@ -25,12 +25,13 @@ const selecting = ({ context, kubeconfig, cluster }: Values): ProviderSettings =
 const configured = (): Values =>
     Object.fromEntries(KEYS.map((key) => [key, pulumi.runtime.getConfig(`kubernetes:${key}`)]));
 
-/** The settings of the default provider: the current stack's `kubernetes:` configuration. */
-export const providerSettings = (): ProviderSettings => selecting(configured());
+/** Undefined if the component's children use the default provider. */
+export const explicitProviderOf = (component: pulumi.Resource): pulumi.ProviderResource | undefined =>
+    component.getProvider("kubernetes:core/v1:Pod");
 
 /** The settings of the provider that the component's children use. Undefined if they are unknown. */
 export async function providerValuesOf(component: pulumi.Resource): Promise<Values | undefined> {
-    const provider = component.getProvider("kubernetes:core/v1:Pod");
+    const provider = explicitProviderOf(component);
     return provider === undefined ? configured() : inputsOf(provider);
 }
 

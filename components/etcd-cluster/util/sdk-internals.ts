@@ -29,3 +29,8 @@ export const rawInput = (resource: pulumi.Resource, key: string): Promise<unknow
 export const supportsErrorHooks = (): boolean =>
     pulumi.runtime.getEngine() !== undefined &&
     (state as unknown as { getStore(): { supportsErrorHooks: boolean } }).getStore().supportsErrorHooks;
+
+/** Identifies one run of the engine, also in the provider for other languages, which resets the SDK for each component. */
+export const monitorAddress = (): string | undefined =>
+    (state as unknown as { getStore(): { settings: { options: { monitorAddr?: string } } } }).getStore().settings
+        .options.monitorAddr;

@@ -52,7 +52,7 @@ export function schemaApi(checkout: string): Api {
 }
 
 export function exportedApi(checkout: string): Api {
-    const entry = path.join(checkout, "components/index.ts");
+    const entry = path.join(checkout, "stacks/index.ts");
     const program = ts.createProgram([entry], { strict: true, module: ts.ModuleKind.NodeNext, types: [] });
     const checker = program.getTypeChecker();
     const textOf = (type: ts.Type): string => checker.typeToString(type, undefined, ts.TypeFormatFlags.NoTruncation);

@@ -10,6 +10,7 @@ import { stringify } from "yaml";
 import {
     clusterChangedError,
     onClusterOfStack,
+    refusalOf,
     unnamedContextError,
     unnamedContextWarning,
 } from "../../../stacks/cluster-of-stack";
@@ -145,8 +146,12 @@ describe("a stack", () => {
 
     it("refuses a cluster other than the one in stack:kubernetesCluster", async () => {
         const settings = { "kubernetes:kubeconfig": kubeconfig({ a: A }), "stack:kubernetesCluster": "ca:other" };
-        await assert.rejects(
-            create(settings),
+        const [record] = await create(settings);
+        assert.equal(record!.inputs.mismatch, "ca:other", "the hook runs only if an input changes");
+        const selected = { target, cluster: target.id, isExplicit: false, isUnknown: false };
+        assert.equal(refusalOf({ cluster: "ca:old" }, selected, target.id), undefined);
+        assert.match(
+            refusalOf({}, selected, "ca:other")!,
             /stack:kubernetesCluster is ca:other, but the selected Kubernetes cluster is ca:.*pulumi config rm/,
         );
     });

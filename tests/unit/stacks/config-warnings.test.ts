@@ -12,7 +12,7 @@ describe("configuration warnings", () => {
         assert.deepEqual(prefixWarnings(keys, "etcd"), [
             "etcd-cluster:replicas is ignored, because settings have the prefix etcd. Rename it to etcd:replicas, or remove it.",
         ]);
-        assert.deepEqual(prefixWarnings(keys, "etcd-cluster"), []);
+        assert.match(prefixWarnings(keys, "etcd-cluster").join("\n"), /^etcd:tls is ignored.*$/);
     });
 
     it("report text that YAML converted, at any depth", () => {
