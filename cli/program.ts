@@ -8,6 +8,8 @@ import { connect } from "./commands/connect";
 import { doctor } from "./commands/doctor";
 import { etcdctl } from "./commands/etcdctl";
 import { history } from "./commands/history";
+import { init, type InitOptions } from "./commands/init";
+import { kubectl } from "./commands/kubectl";
 import { replaceMember } from "./commands/member";
 import { reclaim } from "./commands/reclaim";
 import { recover } from "./commands/recover";
@@ -17,7 +19,7 @@ import { restore } from "./commands/restore";
 import { saveSnapshot, uploadSnapshot } from "./commands/snapshot";
 import { status } from "./commands/status";
 import { addProcedures } from "./procedures/command-line";
-import { add, clusterId, confirmed, duration, onMember, ordinal, port } from "./support/arguments";
+import { add, clusterId, confirmed, described, duration, onMember, ordinal, port } from "./support/arguments";
 import { EXIT, EXIT_MEANINGS } from "./support/errors";
 import { packageVersion } from "./support/version";
 
@@ -42,6 +44,7 @@ export function createProgram(): Command {
         .showHelpAfterError("For the options and examples, add --help.")
         .addHelpText("after", ["", "Exit codes:", ...EXIT_CODES.map((line) => `  ${line}`)].join("\n"))
         .exitOverride();
+    addInit(program);
     addInspection(program);
     addAccess(program);
     addBackups(program);
@@ -60,6 +63,20 @@ export function createProgram(): Command {
         .argument("[words...]")
         .action((words: string[]) => console.log(completionsAfter(program, words).join("\n")));
     return program;
+}
+
+function addInit(program: Command): void {
+    described(
+        program,
+        "init",
+        "Writes a Pulumi project that uses this package. It overwrites nothing. The project is named after its directory, or by --name.",
+        ["init ../platform-etcd", "init ../platform-etcd --name etcd"],
+    )
+        .argument("<directory>")
+        .option("--git <url>", "depend on this git URL, with #COMMIT or #TAG, instead of a tarball in the project")
+        .action(function (this: Command, directory: string) {
+            init(directory, this.optsWithGlobals<InitOptions>());
+        });
 }
 
 function addInspection(program: Command): void {
@@ -106,6 +123,16 @@ function addAccess(program: Command): void {
     )
         .argument("[program...]", "a program to run with the variables, after --")
         .option("--port <number>", "the local port, instead of any free one", port);
+    described(
+        program,
+        "kubectl",
+        "Runs kubectl in the cluster's namespace. With --stack, it can use a kubeconfig that only the stack has.",
+        ["kubectl --stack production -- get pods"],
+    )
+        .argument("<args...>", "the arguments of kubectl, after --")
+        .action(async function (this: Command, args: string[]) {
+            process.exitCode = await kubectl(this.optsWithGlobals(), args);
+        });
 }
 
 function addBackups(program: Command): void {

@@ -11,6 +11,17 @@ export interface Selection {
     namespace?: string;
     name?: string;
     stack?: string;
+    /** The provider's setting of this name. No option sets it. */
+    cluster?: string;
+}
+
+/** How printed commands reach a cluster that was found through a stack. */
+export interface StackRoute {
+    /** The options of `etcd-cluster`. */
+    selection: Selection;
+    /** Whether the kubeconfig is in the stack and not in a file, so that kubectl cannot reach the cluster by itself. */
+    holdsKubeconfig: boolean;
+    adapt(text: string): string;
 }
 
 /** What the kubeconfig said when the command started. All of it is absent in a pod that has none. */
@@ -31,6 +42,7 @@ export class Cluster {
         kubectl: Kubectl,
         private readonly selection: Selection = {},
         private readonly connection: Connection = {},
+        private readonly route?: StackRoute,
     ) {
         this.names = namesOf(name);
         this.kubectl = guarded(kubectl);
@@ -42,16 +54,35 @@ export class Cluster {
 
     /** The options that select the same cluster. */
     get flags(): string[] {
-        return selectionFlags(this.selection);
+        return selectionFlags(this.route?.selection ?? this.selection);
     }
 
     /** A command line for the user, which selects the same cluster. */
     command(words: string): string {
         const [own, ...rest] = words.split(" -- ");
-        return [["etcd-cluster", own, ...this.flags.map(quoted)].join(" "), ...rest].join(" -- ");
+        // The command in a procedure's record names its stack already.
+        const stack = this.route && !own!.includes(" --stack ") ? ["--stack", this.route.selection.stack!] : [];
+        return [["etcd-cluster", own, ...[...stack, ...this.flags].map(quoted)].join(" "), ...rest].join(" -- ");
+    }
+
+    /** Makes the Pulumi commands in a message act on this cluster's stack, if that is known. */
+    adapt(text: string): string {
+        return this.route?.adapt(text) ?? text;
+    }
+
+    /** Adapts the message with which `work` fails. */
+    adaptErrors<T>(work: Promise<T>): Promise<T> {
+        return work.catch((error: Error) => {
+            error.message = this.adapt(error.message);
+            throw error;
+        });
     }
 
     kubectlCommand(words: string): string {
+        if (this.route?.holdsKubeconfig) {
+            const isElsewhere = this.namespace !== this.route.selection.namespace;
+            return this.command(`kubectl -- ${isElsewhere ? `-n ${this.namespace} ` : ""}${words}`);
+        }
         const flags = selectionFlags({ ...this.selection, namespace: this.namespace, name: undefined });
         return ["kubectl", ...flags.map(quoted), words].join(" ");
     }
@@ -123,8 +154,14 @@ export function execArguments(pod: string, args: string[], flags: string[] = [])
     return ["exec", ...flags, pod, `--container=${CONTAINER}`, "--", "/toolbox/sh", ...args];
 }
 
-export function selectionFlags({ kubeconfig, context, namespace, name }: Selection): string[] {
-    const flags = Object.entries({ "--kubeconfig": kubeconfig, "--context": context, "-n": namespace, "--name": name });
+export function selectionFlags({ kubeconfig, context, cluster, namespace, name }: Selection): string[] {
+    const flags = Object.entries({
+        "--kubeconfig": kubeconfig,
+        "--context": context,
+        "--cluster": cluster,
+        "-n": namespace,
+        "--name": name,
+    });
     return flags.flatMap(([flag, value]) => (value === undefined ? [] : [flag, value]));
 }
 

@@ -10,6 +10,7 @@ import * as os from "os";
 
 import type { V1ConfigMap } from "@kubernetes/client-node";
 
+import { REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
 import { Refusal } from "../support/errors";
 import { printable, sayOnce } from "../support/output";
 import type { Cluster } from "./cluster";
@@ -45,7 +46,7 @@ export async function disrupt<T>(
     await awaitView(cluster, "a safe moment", async (view) => {
         if (!view.state) {
             throw new Refusal(
-                `the ConfigMap ${cluster.names.clusterState} does not exist. Run pulumi up --refresh first.`,
+                `the ConfigMap ${cluster.names.clusterState} does not exist. First run: ${REFRESHING_UPDATE}`,
             );
         }
         const value = view.state.lock;

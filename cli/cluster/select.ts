@@ -1,40 +1,59 @@
 /** Finds the cluster that a command works on. Its context is fixed here, whatever another terminal selects later. */
 import type { V1ConfigMap } from "@kubernetes/client-node";
 
-import { namesOf } from "../../components/etcd-cluster/names";
+import { namesOf, REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
+import { isContent } from "../../stacks/kubeconfig";
+import { locateInState, type Location } from "../stack/location";
+import { adaptCommands } from "../stack/printed";
+import { chooseAccess } from "../stack/provider";
 import { Stack } from "../stack/stack";
 import { NoCluster, UsageError } from "../support/errors";
-import { Cluster, selectionFlags, type Connection, type Selection } from "./cluster";
+import { createPrivateFile } from "../support/private-file";
+import { Cluster, selectionFlags, type Connection, type Selection, type StackRoute } from "./cluster";
 import { kubectlWith, waitForExit, succeeding, type Kubectl } from "./kubectl";
 
 export async function selectCluster(selection: Selection, canLoseData: boolean): Promise<Cluster> {
-    return selection.stack === undefined
-        ? findCluster(selection, { canLoseData })
-        : clusterOfStack(await Stack.select(selection.stack), selection);
+    if (selection.stack === undefined) {
+        return findCluster(selection, { canLoseData });
+    }
+    const stack = await Stack.select(selection.stack);
+    return clusterOfStack(await locateInState(stack, await stack.state(), selection), selection);
 }
 
-/** The stack decides which cluster this is. Options that name another one are an error. */
-export async function clusterOfStack(stack: Stack, selection: Selection): Promise<Cluster> {
-    const [place, config] = await Promise.all([stack.place(), stack.config()]);
-    const remedy =
-        "Choose another stack with --stack. For a cluster of your own program, rotate and migrate take --print.";
-    if (!place) {
-        throw new NoCluster(`the stack has no etcd cluster. ${remedy}`);
-    }
-    const {
-        kubeconfig,
-        context = config["kubernetes:context"],
-        namespace = place.namespace,
-        name = place.name,
-    } = selection;
-    const cluster = await findCluster({ kubeconfig, context, namespace, name });
+/** The stack decides which cluster this is. Options that lead to another one are an error. */
+export async function clusterOfStack(location: Location, selection: Selection): Promise<Cluster> {
+    const cluster = await connectThrough(location, selection);
     const state = await cluster.get<V1ConfigMap>("configmap", cluster.names.clusterState);
-    if (!state || state.metadata?.uid !== place.uid) {
+    if (!state || state.metadata?.uid !== location.uid) {
         throw new NoCluster(
-            `the stack's cluster, ${place.name} in namespace ${place.namespace}, is not the one that kubectl reaches, or its ConfigMap ${cluster.names.clusterState} was deleted. Check --kubeconfig, --context, -n and --name. ${remedy}`,
+            `the stack's cluster, ${location.name} in namespace ${location.namespace}, is not the one that kubectl reaches. Check --kubeconfig, --context and --stack.\nOnly if its ConfigMap ${cluster.names.clusterState} was deleted, run: ${cluster.adapt(REFRESHING_UPDATE)}`,
         );
     }
     return cluster;
+}
+
+/** Connects to the stack's Kubernetes cluster, and checks no object. `place` may be another StatefulSet there. */
+export function connectThrough(
+    location: Location,
+    selection: Selection,
+    place: Pick<Location, "name" | "namespace"> = location,
+): Promise<Cluster> {
+    const access = chooseAccess(location, selection);
+    const holdsKubeconfig = selection.kubeconfig === undefined && isContent(access.kubeconfig ?? "");
+    const kubeconfig = holdsKubeconfig ? createPrivateFile(access.kubeconfig!) : access.kubeconfig;
+    const { stack, name, namespace } = location;
+    const route: StackRoute = {
+        selection: { stack: stack.name, kubeconfig: selection.kubeconfig, context: access.context, namespace, name },
+        holdsKubeconfig,
+        adapt: (text) => adaptCommands(text, location),
+    };
+    return findCluster({ ...access, kubeconfig, name: place.name, namespace: place.namespace }, { route });
+}
+
+interface Search {
+    canLoseData?: boolean;
+    route?: StackRoute;
+    connect?: typeof kubectlWith;
 }
 
 interface Kubeconfig {
@@ -62,14 +81,22 @@ async function readConnection(kubectl: Kubectl): Promise<Connection & { namespac
 /** Without a namespace, tries that of the context, and then all namespaces if the user may list them. */
 export async function findCluster(
     selection: Selection,
-    { canLoseData = false, connect = kubectlWith } = {},
+    { canLoseData = false, route, connect = kubectlWith }: Search = {},
 ): Promise<Cluster> {
-    const { kubeconfig, namespace, name } = selection;
+    const { kubeconfig, cluster, namespace, name } = selection;
     const connection = await readConnection(connect(selectionFlags({ kubeconfig, context: selection.context })));
     const context = selection.context ?? connection.context;
-    const inNamespace = (chosen?: string) => connect(selectionFlags({ kubeconfig, context, namespace: chosen }));
+    const inNamespace = (chosen?: string) =>
+        connect(selectionFlags({ kubeconfig, context, cluster, namespace: chosen }));
     const clusterAt = (place: { name: string; namespace: string }, printed = selection) =>
-        new Cluster(place.name, place.namespace, inNamespace(place.namespace), printed, { ...connection, context });
+        new Cluster(
+            place.name,
+            place.namespace,
+            inNamespace(place.namespace),
+            printed,
+            { ...connection, context },
+            route,
+        );
     if (name !== undefined && namespace !== undefined) {
         return clusterAt({ name, namespace });
     }

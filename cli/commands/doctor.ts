@@ -15,7 +15,12 @@ import { print, type OutputOptions } from "../support/output";
 export async function doctor(cluster: Cluster, options: OutputOptions): Promise<number> {
     const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster)]);
     const archive = await readArchive(view);
-    const findings = advise({ ...(await withHashes(view)), archive }, warnings);
+    const findings = advise({ ...(await withHashes(view)), archive }, warnings).map((finding) => ({
+        ...finding,
+        problem: cluster.adapt(finding.problem),
+        advice: finding.advice && cluster.adapt(finding.advice),
+        next: cluster.adapt(finding.next),
+    }));
     const replacement = findReplacement(view);
     const automatic = replacement ? [`Automatic replacement: ${replacement.text}.`] : [];
     if (findings.length > 0) {

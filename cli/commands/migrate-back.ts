@@ -1,24 +1,24 @@
 /** `migrate back`: returns to the old cluster, after `migrate from` or a join with `joinExisting`. */
-import { selectorOf } from "../../components/etcd-cluster/names";
+import { REFRESHING_UPDATE, selectorOf } from "../../components/etcd-cluster/names";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, cannotSee } from "../cluster/evidence";
 import { succeeding } from "../cluster/kubectl";
 import { isOwnMember } from "../cluster/old-members";
-import { clusterOfStack, selectCluster } from "../cluster/select";
 import { joinedUrls, readView, type View } from "../cluster/view";
 import { requireSameObjects } from "../migration/binding";
 import { describeKeys } from "../migration/differences";
 import { setFrozen, withSource } from "../migration/freeze";
 import { leave, readJoined, stopJoining } from "../migration/leave";
-import { forget, locate, readProgress, record, refuseIfProgressed, type Migration } from "../migration/progress";
+import { connectToBoth, forget, readProgress, record, refuseIfProgressed, type Migration } from "../migration/progress";
 import { readOwnAccess, saveOwnSnapshot, withEtcd } from "../migration/tunnel";
 import { withDifferences } from "../migration/verification";
 import { carryOut, type Plan, type Result } from "../plans/plan";
-import { requireProviderCluster } from "../stack/provider";
-import { hasStack, Stack } from "../stack/stack";
+import { locateConfigured, openStack } from "../stack/location";
+import { refuseDependents } from "../stack/refusals";
+import type { Stack } from "../stack/stack";
 import { afterFirstChange, NoCluster, Refusal } from "../support/errors";
 import { quoted, say } from "../support/output";
-import type { ProcedureOptions } from "./procedure";
+import { selectForProcedure, type ProcedureOptions } from "./procedure";
 
 const LEAVING = [
     "First move all applications back to the old endpoint.",
@@ -26,26 +26,31 @@ const LEAVING = [
 ];
 
 export async function migrateBack(options: ProcedureOptions): Promise<number> {
-    const stack = hasStack() ? await Stack.select(options.stack) : undefined;
-    const progress = stack && (await readProgress(stack));
-    if (progress) {
-        return undoMigration({ ...(await locate(stack, progress.source, options)), progress }, options);
+    const opened = await openStack(options.stack);
+    const progress = opened && (await readProgress(opened.stack));
+    if (!progress) {
+        const { cluster, stack } = await selectForProcedure(options);
+        return cluster.adaptErrors(undoJoin(cluster, options, stack));
     }
-    if (!stack) {
-        return undoJoin(await selectCluster(options, true), options);
+    const location = await locateConfigured(opened.stack, opened.state);
+    if (!location) {
+        throw new Refusal(
+            "the program does not call etcdStack. Restore that call, or upgrade the program to this command's version.",
+        );
     }
-    await requireProviderCluster(stack, options);
-    return undoJoin(await clusterOfStack(stack, options), options, stack);
+    const migration = { ...(await connectToBoth(location, progress.source, options)), progress };
+    return migration.cluster.adaptErrors(undoMigration(migration, options));
 }
 
 /** The user has created this stack, so the user destroys it. */
 async function undoJoin(cluster: Cluster, options: ProcedureOptions, stack?: Stack): Promise<number> {
     const view = await readView(cluster);
-    const destruction = stack && `pulumi destroy --stack ${quoted(stack.name!)}`;
+    const destruction =
+        stack && `pulumi destroy --stack ${quoted(stack.name!)} ${(await stack.state()).printedTargets()}`;
     // Without pods, nothing shows that the members have left. If they have not, their protection refuses the destroy.
     if (Number(view.state?.["old-members"]) > 0 && !view.statefulSet && !view.members.some(({ pod }) => pod)) {
         throw new Refusal(
-            `${cluster.name} has no StatefulSet and no pods. If an earlier migrate back has deleted them, only the cleanup remains. Otherwise, pulumi up --refresh brings them back.`,
+            `${cluster.name} has no StatefulSet and no pods. If an earlier migrate back has deleted them, only the cleanup remains. Otherwise, ${cluster.adapt(REFRESHING_UPDATE)} brings them back.`,
             destruction,
         );
     }
@@ -53,6 +58,9 @@ async function undoJoin(cluster: Cluster, options: ProcedureOptions, stack?: Sta
         throw new Refusal(
             `${cluster.name} has not joined another cluster. A finished migration cannot be undone. To undo an unfinished copy, run this in the directory and with the stack of migrate from.`,
         );
+    }
+    if (stack) {
+        await refuseDependents(stack);
     }
     const steps = ((await readJoined(view))?.own ?? []).map(({ name }) => ({
         action: "remove-member" as const,
@@ -123,6 +131,7 @@ async function planReturn(migration: Migration, view?: View): Promise<Plan> {
     const end = "It destroys this stack's cluster, deletes its PVCs, and removes the migration's settings.";
     const steps: Plan["steps"] = [{ action: "destroy" }];
     if (method === "join") {
+        await refuseDependents(migration.stack);
         await ((await hasJoined(migration, view)) && view && readJoined(view));
         return { text: [...LEAVING, end], steps, risks: [] };
     }
@@ -176,6 +185,8 @@ async function undoCopy(migration: Migration): Promise<void> {
     await deleteAll(migration.cluster, "statefulsets,pods");
     await withSource(migration, (etcd) => setFrozen(etcd, false));
     say("- the old cluster takes writes again");
+    // The applications can return only now, so they must not block the steps above.
+    await refuseDependents(migration.stack);
     await migration.stack.refresh();
 }
 
@@ -203,7 +214,7 @@ async function destroy(migration: Migration): Promise<Result> {
     await deleteAll(cluster, `statefulsets,pods,configmaps${keepsVolumes ? "" : ",persistentvolumeclaims"}`);
     await forget(migration);
     const lines = [
-        "The old cluster serves alone again, and this stack is empty.",
+        "The old cluster serves alone again, and the new one is destroyed. The next pulumi up would create an empty one.",
         snapshot && `The data of the new cluster is in ${snapshot}.`,
         keepsVolumes &&
             `To delete the new cluster's data: ${cluster.kubectlCommand(`delete pvc -l ${selectorOf(cluster.name)}`)}`,

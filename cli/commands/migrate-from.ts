@@ -8,7 +8,7 @@ import { finish } from "../migration/finish";
 import { readOwnSettings } from "../migration/own-settings";
 import { printStep } from "../migration/print";
 import {
-    locate,
+    connectToBoth,
     readProgress,
     record,
     refuseIfProgressed,
@@ -21,37 +21,51 @@ import { checkStorageClass } from "../migration/storage-class";
 import { describeTraffic, measureTraffic } from "../migration/traffic";
 import { NO_HELM_UPGRADE, OWN_SETTINGS_WIN, planMigration } from "../plans/migration";
 import { carryOut, type Plan, type Result } from "../plans/plan";
-import { hasStack, Stack } from "../stack/stack";
+import { locateConfigured, openStack, type Location } from "../stack/location";
+import { refuseArguments, refuseOtherDeletions } from "../stack/refusals";
+import type { Stack } from "../stack/stack";
 import { afterFirstChange, EXIT, Refusal } from "../support/errors";
 import { say } from "../support/output";
 import type { ProcedureOptions } from "./procedure";
 
 export async function migrateFrom(source: SourceName, options: ProcedureOptions): Promise<number> {
-    if (options.print || !hasStack()) {
-        return printStep(source, options);
+    const opened = options.print && options.stack === undefined ? undefined : await openStack(options.stack);
+    const location = opened && (await locateConfigured(opened.stack, opened.state));
+    if (!location || options.print) {
+        return printStep(source, options, location);
     }
-    const stack = await Stack.select(options.stack);
-    const progress = await readProgress(stack);
-    const places = await locate(stack, progress?.source ?? source, options);
-    if (!progress) {
-        return begin(places, source, options);
-    }
+    const progress = await readProgress(location.stack);
+    const places = await connectToBoth(location, progress?.source ?? source, options);
+    return places.cluster.adaptErrors(
+        progress
+            ? proceed(location, { ...places, progress }, source, options)
+            : begin(location, places, source, options),
+    );
+}
+
+async function proceed(
+    location: Location,
+    migration: Migration,
+    source: SourceName,
+    options: ProcedureOptions,
+): Promise<number> {
+    const { progress, next, back } = migration;
     if (progress.source.namespace !== source.namespace || progress.source.name !== source.name) {
-        throw new Refusal("the migration from another source is unfinished.", places.next);
+        throw new Refusal("the migration from another source is unfinished.", next);
     }
-    const migration = { ...places, progress };
     if (progress.stage === "returning" || progress.stage === "destroying") {
-        throw new Refusal("the return to the old cluster is unfinished.", places.back);
+        throw new Refusal("the return to the old cluster is unfinished.", back);
     }
     await requireSameObjects(migration);
     if (progress.stage === "configuring" || progress.stage === "creating") {
         return resume(migration, options);
     }
-    await clusterOfStack(stack, options);
+    await clusterOfStack(location, options);
     return finish(migration, options);
 }
 
 async function begin(
+    location: Location,
     places: Omit<Migration, "progress">,
     name: SourceName,
     options: ProcedureOptions,
@@ -74,9 +88,11 @@ async function begin(
         );
     }
     const source = await readSource(old);
-    const own = await readOwnSettings(stack);
+    const own = await readOwnSettings(location);
     const plan = planMigration(source, own, { name: cluster.name, stackFlag: stackFlag(stack) });
     const { method, changes, copiesPassword, notCarriedOver, storageClass } = plan;
+    const paths = [...changes.map(([path]) => path), ...(copiesPassword ? ["rootPassword"] : [])];
+    refuseArguments(stack, paths, places.next);
     const storageWarning = await checkStorageClass(source, storageClass);
     const progress: Progress = {
         subject: "from",
@@ -100,7 +116,10 @@ async function begin(
             .then(() => create(migration))
             .catch(afterFirstChange());
     };
-    const shown = { ...plan, text: [...plan.text, ...(storageWarning ? [storageWarning] : [])] };
+    const shown = {
+        ...plan,
+        text: [...plan.text.map((line) => cluster.adapt(line)), ...(storageWarning ? [storageWarning] : [])],
+    };
     return carryOut(cluster, options, shown, apply, { method, changes: Object.fromEntries(changes), notCarriedOver });
 }
 
@@ -121,6 +140,7 @@ function resume(migration: Migration, options: ProcedureOptions): Promise<number
         await refuseIfProgressed(stack, progress);
         await requireSameObjects(migration);
         await (progress.stage === "configuring" ? configure(migration) : stack.refresh());
+        await refuseOtherDeletions(stack);
         return create(migration);
     });
 }
@@ -135,13 +155,14 @@ async function writeSettings(stack: Stack, { old, progress }: Migration): Promis
 /** It runs before the plan is shown, so that a dry run accepts exactly what the real run accepts. */
 async function previewSettings(migration: Migration): Promise<void> {
     say("- running a preview with the derived settings");
-    const { status, stdout, stderr } = await migration.stack.withConfigCopy(async (copy) => {
+    await migration.stack.withConfigCopy(async (copy) => {
         await writeSettings(copy, migration);
-        return copy.preview([]);
+        const { status, stdout, stderr } = await copy.preview([]);
+        if (status !== 0) {
+            throw new Refusal(`${stdout}${stderr}\nThe preview refuses the settings. ${OWN_SETTINGS_WIN}`);
+        }
+        await refuseOtherDeletions(copy);
     });
-    if (status !== 0) {
-        throw new Refusal(`${stdout}${stderr}\nThe preview refuses the settings. ${OWN_SETTINGS_WIN}`);
-    }
 }
 
 async function configure(migration: Migration): Promise<void> {
@@ -156,7 +177,10 @@ async function create(migration: Migration): Promise<Result> {
     const { stack, cluster, old, progress, next, back } = migration;
     const { method } = progress;
     const verified = await (method === "copy" ? copy(migration) : join(migration));
-    const { endpoint, endpoints } = (await stack.outputs()) as { endpoint: string; endpoints: string[] };
+    const { endpoint, endpoints } = (await stack.state()).configured!.outputs as {
+        endpoint: string;
+        endpoints: string[];
+    };
     const traffic = await measureTraffic(old);
     await refuseIfProgressed(stack, progress).catch(afterFirstChange());
     await record(migration, { stage: "paused" });
@@ -167,7 +191,7 @@ async function create(migration: Migration): Promise<Result> {
         `  endpoint: ${endpoint}`,
         `  or each member: ${endpoints.join(",")}`,
         ...(endpoint.startsWith("https:")
-            ? ["  CA and client certificates: pulumi stack output caCert, and docs/clients.md"]
+            ? [`  CA and client certificates: pulumi stack output caCert${stackFlag(stack)}, and docs/clients.md`]
             : []),
         "  users and passwords: as before, unless you have set another for root",
         describeTraffic(traffic),

@@ -1,4 +1,4 @@
-/** `rotate` and `migrate`: runs a procedure on the stack, or prints its next step for the user's own program. */
+/** `rotate` and `migrate`: runs a procedure on the stack, or prints its next step for a program without `etcdStack`. */
 import { type Cluster, type Selection } from "../cluster/cluster";
 import { clusterOfStack, selectCluster } from "../cluster/select";
 import { readView } from "../cluster/view";
@@ -6,7 +6,9 @@ import { appliedSettings } from "../procedures/applied";
 import { findOwnSecret, rotateOwnSecret } from "../procedures/own-secret";
 import { diffSettings, type Procedure } from "../procedures/procedure";
 import { runProcedure } from "../procedures/run";
-import { hasStack, Stack } from "../stack/stack";
+import { locateInState, openStack, seemsConfigured } from "../stack/location";
+import { requireProviderCluster } from "../stack/provider";
+import type { Stack } from "../stack/stack";
 import type { SafetyOptions } from "../plans/plan";
 import { EXIT } from "../support/errors";
 import { print } from "../support/output";
@@ -15,14 +17,22 @@ export interface ProcedureOptions extends SafetyOptions, Selection {
     print?: boolean;
 }
 
-export async function perform(procedure: Procedure, options: ProcedureOptions): Promise<number> {
-    const stack = options.print || !hasStack() ? undefined : await Stack.select(options.stack);
-    if (stack) {
-        // eslint-disable-next-line @typescript-eslint/no-require-imports -- most commands need no YAML, which takes time to load
-        const { requireProviderCluster } = require("../stack/provider") as typeof import("../procedures/provider");
-        await requireProviderCluster(stack, options);
+/** The cluster, and its stack if `etcdStack` configures it. */
+export async function selectForProcedure(options: ProcedureOptions): Promise<{ cluster: Cluster; stack?: Stack }> {
+    const opened = options.print ? undefined : await openStack(options.stack);
+    if (!opened || !(opened.state.pin || seemsConfigured())) {
+        return { cluster: await selectCluster(options, !options.print) };
     }
-    const cluster = stack ? await clusterOfStack(stack, options) : await selectCluster(options, !options.print);
+    const location = await locateInState(opened.stack, opened.state, options);
+    requireProviderCluster(location, options);
+    return {
+        cluster: await clusterOfStack(location, options),
+        stack: location.isConfigured ? location.stack : undefined,
+    };
+}
+
+export async function perform(procedure: Procedure, options: ProcedureOptions): Promise<number> {
+    const { cluster, stack } = await selectForProcedure(options);
     if (procedure.subject === "root-password") {
         const view = await readView(cluster);
         const secret = findOwnSecret(view);
@@ -34,7 +44,9 @@ export async function perform(procedure: Procedure, options: ProcedureOptions): 
     const stackName = options.stack ?? stack?.name;
     const flags = [...(stackName ? ["--stack", stackName] : []), ...(options.print ? ["--print"] : [])];
     const asTyped = { ...procedure, command: [procedure.command, ...flags].join(" ") };
-    return stack ? runProcedure({ cluster, stack, procedure: asTyped }, options) : printStep(cluster, asTyped, options);
+    return cluster.adaptErrors(
+        stack ? runProcedure({ cluster, stack, procedure: asTyped }, options) : printStep(cluster, asTyped, options),
+    );
 }
 
 async function printStep(cluster: Cluster, procedure: Procedure, options: ProcedureOptions): Promise<number> {

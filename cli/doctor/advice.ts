@@ -1,5 +1,5 @@
 /** The advice for each reason code. The pods and Kubernetes have already found the cause; this adds the command. */
-import { PVC_TEMPLATE } from "../../components/etcd-cluster/names";
+import { PVC_TEMPLATE, REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
 import { quorumSurvives, quorumSurvivesForNow } from "../cluster/evidence";
 import type { Code } from "../cluster/reason";
 import { findObject, desiredReplicas, type Member, type View } from "../cluster/view";
@@ -219,7 +219,7 @@ export const CAUSES = {
     "wait-api": [
         "member-down",
         setting(
-            "pulumi up --refresh",
+            REFRESHING_UPDATE,
             "docs/troubleshooting.md, 'Interrupted or failed pulumi up'",
             "This recreates a deleted object or Role. If none is missing, check that the pod can reach the Kubernetes API server.",
             UNCHANGED,

@@ -1,6 +1,7 @@
 /** Lists what is wrong with a cluster. accepted.ts then checks the advice against the plans. */
 import type { CoreV1Event, V1Pod } from "@kubernetes/client-node";
 
+import { REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
 import { archiveFinding } from "../archive/state";
 import { overdueFinding } from "../backup/overdue";
 import { lastBackupFailure, NOT_SCHEDULED } from "../backup/results";
@@ -87,7 +88,7 @@ function missingObjects(view: View): Found[] {
     const { cluster, statefulSet, state } = view;
     const recreate = {
         data: SAFE,
-        next: "pulumi up --refresh",
+        next: REFRESHING_UPDATE,
         manual: "docs/troubleshooting.md, 'Interrupted or failed pulumi up'",
     };
     return [
@@ -134,7 +135,7 @@ function unappliedChange({ pendingChange }: View): Found {
             problem: `A change to the StatefulSet has not reached ${pendingChange.members.join(", ")}, and no rollout is running: ${printable(pendingChange.fields.join(", "))}.`,
             data: SAFE,
             advice: "If pulumi up is running, wait for it. Otherwise this starts the rollout. Any pod that is recreated before then gets the change without the rollout's checks.",
-            next: "pulumi up --refresh",
+            next: REFRESHING_UPDATE,
             manual: "docs/operations.md, 'Rolling changes'",
         }
     );
@@ -192,7 +193,7 @@ function jobs(view: View, warnings: CoreV1Event[]): Found[] {
                 id: "backup-not-scheduled",
                 problem: `Backups are ${NOT_SCHEDULED}.`,
                 data: "The data is safe, but no backups are taken.",
-                next: "pulumi up --refresh",
+                next: REFRESHING_UPDATE,
                 manual: "docs/backups.md, 'When the check of the store fails'",
             },
         defragmentation && {

@@ -1,7 +1,7 @@
 /** The finding about a StatefulSet without replicas. */
 import type { V1Pod } from "@kubernetes/client-node";
 
-import { ordinalsOf, PVC_TEMPLATE } from "../../components/etcd-cluster/names";
+import { ordinalsOf, PVC_TEMPLATE, REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
 import { findObject, type View } from "../cluster/view";
 import { SAFE, type Found } from "./finding";
 
@@ -16,9 +16,7 @@ export function scaledToZero(view: View): Found {
         problem: "The StatefulSet is scaled to 0.",
         data: SAFE,
         advice: `This returns to ${size ? "the last known size" : "the stack's replicas"}. If you had set another size with kubectl, scale to that instead.`,
-        next: size
-            ? cluster.kubectlCommand(`scale statefulset ${cluster.name} --replicas=${size}`)
-            : "pulumi up --refresh",
+        next: size ? cluster.kubectlCommand(`scale statefulset ${cluster.name} --replicas=${size}`) : REFRESHING_UPDATE,
         manual: "docs/operations.md, 'Scale'",
     };
 }

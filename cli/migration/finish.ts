@@ -3,6 +3,7 @@ import { isHealthy } from "../cluster/evidence";
 import { readView, desiredReplicas, memberVariable, type View } from "../cluster/view";
 import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/plan";
 import { PROGRESS_KEY } from "../procedures/run";
+import { refuseOtherDeletions } from "../stack/refusals";
 import { afterFirstChange, Refusal } from "../support/errors";
 import { say } from "../support/output";
 import { readBoundSource } from "./binding";
@@ -98,6 +99,7 @@ async function complete(migration: Migration, view: View): Promise<Result> {
     const { cluster, old, stack, progress, next } = migration;
     await removeOldMembers(migration);
     await stack.change(TEMPORARY_KEYS.map((key) => [key, undefined]));
+    await refuseOtherDeletions(stack);
     if (!(await stack.up([]))) {
         throw new Error(`pulumi up failed. Fix the cause, and run: ${next}`);
     }

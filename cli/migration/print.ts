@@ -1,8 +1,9 @@
 /** `migrate from` for the user's own program: prints the next change, and makes none. */
 import type { Cluster } from "../cluster/cluster";
-import { findCluster } from "../cluster/select";
+import { connectThrough, findCluster } from "../cluster/select";
 import type { ProcedureOptions } from "../commands/procedure";
 import { planMigration } from "../plans/migration";
+import type { Location } from "../stack/location";
 import { EXIT } from "../support/errors";
 import { print } from "../support/output";
 import { UPLOADED } from "../commands/snapshot";
@@ -11,8 +12,11 @@ import { podNames, readSource, readStatefulSet, type SourceName } from "./source
 const JOIN = "docs/migration.md, 'Migrate without downtime'";
 const COPY = "docs/migration.md, 'Migrate with a snapshot'";
 
-export async function printStep(name: SourceName, options: ProcedureOptions): Promise<number> {
-    const old = await findCluster({ kubeconfig: options.kubeconfig, context: options.context, ...name });
+export async function printStep(name: SourceName, options: ProcedureOptions, location?: Location): Promise<number> {
+    const { kubeconfig, context } = options;
+    const old = await (location
+        ? connectThrough(location, options, name)
+        : findCluster({ kubeconfig, context, ...name }));
     const pods = podNames(await readStatefulSet(old));
     const source = pods.length > 0 ? await readSource(old) : undefined;
     if (!source || source.members.length > pods.length) {

@@ -1,10 +1,10 @@
 /** The stack's config records how far `migrate from` has come, so that the same command continues after a pause or a kill. */
 import type { Cluster, Selection } from "../cluster/cluster";
-import { findCluster } from "../cluster/select";
-import type { Change } from "../procedures/procedure";
+import { connectThrough } from "../cluster/select";
+import type { Location } from "../stack/location";
 import { requireProviderCluster } from "../stack/provider";
 import { PROGRESS_KEY } from "../procedures/run";
-import type { Stack } from "../stack/stack";
+import type { Change, Stack } from "../stack/stack";
 import { Refusal, UsageError } from "../support/errors";
 import { quoted } from "../support/output";
 import type { Method } from "./method";
@@ -77,41 +77,35 @@ export function forget({ stack, progress }: Migration): Promise<void> {
 /** Without it, a printed command would change the selected stack, which may be another one by then. */
 export const stackFlag = ({ name }: Stack): string => ` --stack ${quoted(name!)}`;
 
-/** The stack may have no resources yet, so its config says where its cluster is. */
-export async function locate(
-    stack: Stack,
+/** Connects to the old and the new cluster, of which the new one may not exist yet. */
+export async function connectToBoth(
+    location: Location,
     source: SourceName,
     selection: Selection,
 ): Promise<Omit<Migration, "progress">> {
+    const { stack, provider, hasDefaultProvider } = location;
     const flag = stackFlag(stack);
-    const config = await stack.config();
-    const place = {
-        context: config["kubernetes:context"],
-        namespace: config.namespace?.trim(),
-        name: config.name?.trim(),
-    };
-    if (place.context === undefined) {
+    if (hasDefaultProvider && (provider.context ?? provider.kubeconfig) === undefined) {
         throw new Refusal(
             "the stack does not name its Kubernetes context.",
             `pulumi config set kubernetes:context ${quoted(selection.context ?? "CONTEXT")}${flag}`,
         );
     }
-    for (const key of ["context", "namespace", "name"] as const) {
-        if ((selection[key] ?? place[key]) !== place[key]) {
+    for (const key of ["namespace", "name"] as const) {
+        if ((selection[key] ?? location[key]) !== location[key]) {
             throw new UsageError(
-                `--${key} is ${selection[key]}, but stack ${stack.name} has ${place[key]} for the new cluster. Choose another stack with --stack, or omit the option.`,
+                `--${key} is ${selection[key]}, but stack ${stack.name} has ${location[key]} for the new cluster. Choose another stack with --stack, or omit the option.`,
             );
         }
     }
-    const provided = await requireProviderCluster(stack, selection);
-    const { kubeconfig } = selection;
-    const cluster = await findCluster({ kubeconfig, ...place });
+    const provided = requireProviderCluster(location, selection);
+    const cluster = await connectThrough(location, selection);
     return {
         stack,
         cluster,
         kubernetesId: provided?.id,
-        old: await findCluster({ kubeconfig, ...place, ...source }),
-        next: cluster.command(`migrate from ${source.namespace}/${source.name}${flag}`),
-        back: cluster.command(`migrate back${flag}`),
+        old: await connectThrough(location, selection, source),
+        next: cluster.command(`migrate from ${source.namespace}/${source.name}`),
+        back: cluster.command("migrate back"),
     };
 }

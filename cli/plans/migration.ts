@@ -7,7 +7,7 @@ import { deriveFlags, deriveSettings, leftBehind, TEMPORARY_KEYS, type Derived }
 import { describeSizes, quotaProblems } from "../migration/sizes";
 import type { Source } from "../migration/source";
 import { validateSettings } from "../migration/validation";
-import type { Change } from "../procedures/procedure";
+import type { Change } from "../stack/stack";
 import { Refusal } from "../support/errors";
 import { printable, formatSize } from "../support/output";
 import type { Plan } from "./plan";

@@ -1,4 +1,5 @@
 /** The plans that replace the cluster's data: `recover` and `restore`. */
+import { REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
 import { relativeSelector } from "../archive/pod";
 import { byQuorum, byState, cannotSee, isHealthy } from "../cluster/evidence";
 import { takesRequests } from "../cluster/versions";
@@ -51,7 +52,7 @@ function hasQuorum(view: View): boolean {
 
 function refuseUnlessSupported(view: View, manual: string): void {
     if (!view.statefulSet || !view.state || !findObject(view, "ConfigMap", view.cluster.names.recoveryRequest)) {
-        throw new Refusal("the StatefulSet or one of its ConfigMaps does not exist.", "pulumi up --refresh");
+        throw new Refusal("the StatefulSet or one of its ConfigMaps does not exist.", REFRESHING_UPDATE);
     }
     if (!takesRequests(view)) {
         throw new Refusal(

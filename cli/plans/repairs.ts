@@ -1,5 +1,5 @@
 /** The plans that disrupt one member at a time: `restart` and `member replace`. */
-import { CONTAINER } from "../../components/etcd-cluster/names";
+import { CONTAINER, REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
 import {
     byQuorum,
     byState,
@@ -102,7 +102,7 @@ export function planReplacement(view: View, ordinal: number): Plan {
     const member = memberAt(view, ordinal);
     const { name } = member;
     if (!view.statefulSet) {
-        throw new Refusal("the StatefulSet does not exist, so nothing would recreate the pod.", "pulumi up --refresh");
+        throw new Refusal("the StatefulSet does not exist, so nothing would recreate the pod.", REFRESHING_UPDATE);
     }
     const isSafe = quorumSurvives(view, member);
     if (!isSafe && !quorumSurvivesForNow(view, member)) {

@@ -1,7 +1,7 @@
 /** Reads from the cluster which settings are in effect. */
 import type { V1Job, V1Secret } from "@kubernetes/client-node";
 
-import { PUBLISHED_SETTINGS } from "../../components/etcd-cluster/names";
+import { PUBLISHED_SETTINGS, REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
 import type { Cluster } from "../cluster/cluster";
 import { jobEndCondition } from "../cluster/view";
 import { Refusal } from "../support/errors";
@@ -11,7 +11,7 @@ export async function appliedSettings(cluster: Cluster): Promise<Settings> {
     const { rollout, rootPasswordSecret } = cluster.names;
     const job = await cluster.get<V1Job>("job", rollout);
     if (!job) {
-        throw new Refusal(`the Job ${rollout}, which records the settings, does not exist. Run pulumi up --refresh.`);
+        throw new Refusal(`the Job ${rollout}, which records the settings, does not exist. Run: ${REFRESHING_UPDATE}`);
     }
     const text = job.metadata?.annotations?.[PUBLISHED_SETTINGS];
     if (text === undefined) {

@@ -14,8 +14,8 @@ import { storageMigration, type StorageOptions } from "./storage-migration";
 import { tlsMigration } from "./tls-migration";
 
 const HOW = `
-In a checkout, this changes the stack's config and runs pulumi up. After a pause or an
-interruption, run it again. Elsewhere it prints the next change for your own program.`;
+In a project that uses etcdStack, as those of init do, this changes the stack's config and runs
+pulumi up. After a pause or an interruption, run it again. Elsewhere it prints the next change.`;
 
 const MODES = Object.values(EtcdTls);
 

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "util";
 
 import type { PublishedSettings } from "../../components/etcd-cluster/rollout/published-settings";
 import type { Cluster } from "../cluster/cluster";
-import type { Stack } from "../stack/stack";
+import type { Change, Stack } from "../stack/stack";
 
 /** `isRotating` means that the root password's Secret also holds the previous password. */
 export type Settings = PublishedSettings & { isRotating?: boolean };
@@ -17,9 +17,6 @@ export interface Step {
     isLast?: boolean;
 }
 
-/** A path such as clients.orders.generations, and its new value. Undefined removes it. */
-export type Change = [path: string, value: unknown];
-
 export interface Procedure {
     /** A procedure may take over from an unfinished one with the same subject, to correct or revert it. */
     subject: string;
@@ -31,6 +28,8 @@ export interface Procedure {
     warning?: string;
     /** Undefined if nothing is left to do. */
     next(settings: Settings, cluster: Cluster): Step | undefined;
+    /** The keys that `writeSecrets` may change. */
+    secretKeys?: string[];
     /** For secrets, which `Settings` does not hold. Returns more arguments for `pulumi up`. It must be safe to repeat. */
     writeSecrets?(stack: Stack, settings: Settings, cluster: Cluster): Promise<string[]>;
     /** Describes their changes to someone who edits a program. */

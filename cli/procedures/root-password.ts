@@ -1,11 +1,15 @@
 /** The steps that rotate a root password that Pulumi manages. The members need both passwords until etcd has the new one. */
 import { randomBytes } from "crypto";
 
-import { PASSWORD_KEY } from "../../components/etcd-cluster/names";
+import { COMPONENT_TYPE, PASSWORD_KEY } from "../../components/etcd-cluster/names";
+import { RESOURCE_NAME } from "../../stacks/records";
 import { readPasswords } from "./applied";
 import type { Procedure } from "./procedure";
 
 export const newPassword = (): string => randomBytes(24).toString("hex");
+
+/** The pattern includes the parent's type, because the program may have a password of the same name. */
+const GENERATED_PASSWORD = `**${COMPONENT_TYPE}$random:*:RandomPassword::${RESOURCE_NAME}-root-password`;
 
 export const OLD_PASSWORD_IS_LOST = "The old password is lost afterwards.";
 
@@ -20,6 +24,8 @@ export const PASSWORD_ROTATION: Procedure = {
         settings: { ...settings, isRotating: !settings.isRotating },
         isLast: settings.isRotating,
     }),
+
+    secretKeys: ["rootPassword", "previousRootPassword"],
 
     async writeSecrets(stack, { isRotating }, cluster) {
         const { rootPassword, previousRootPassword } = await stack.config("--show-secrets");
@@ -39,7 +45,7 @@ export const PASSWORD_ROTATION: Procedure = {
         if (rootPassword === previous) {
             await stack.set("rootPassword", newPassword(), "secret");
         }
-        return rootPassword === undefined && isUnchanged ? ["--replace", "**:RandomPassword::etcd-root-password"] : [];
+        return rootPassword === undefined && isUnchanged ? ["--replace", GENERATED_PASSWORD] : [];
     },
 
     describeSecrets: ({ isRotating }, cluster) =>

@@ -3,7 +3,8 @@ import { createHash } from "crypto";
 
 import type { Cluster } from "../cluster/cluster";
 import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/plan";
-import { EXIT, Refusal } from "../support/errors";
+import { refuseArguments, refuseOtherDeletions } from "../stack/refusals";
+import { afterFirstChange, EXIT, Refusal } from "../support/errors";
 import { print, say } from "../support/output";
 import { appliedSettings, resumedSettings } from "./applied";
 import { diffSettings, planSteps, type Procedure, type Settings, type Step } from "./procedure";
@@ -46,6 +47,8 @@ export async function runProcedure(run: Run, options: SafetyOptions): Promise<nu
         print(options, { finished: true }, "The cluster has these settings already.");
         return EXIT.ok;
     }
+    const paths = steps.flatMap(({ settings }) => diffSettings(start, settings).map(([path]) => path));
+    refuseArguments(stack, [...paths, ...(procedure.secretKeys ?? [])], cluster.command(procedure.command));
     return carryOut(cluster, options, buildPlan(procedure, steps), () => takeAll(run, start, steps, progress));
 }
 
@@ -130,11 +133,17 @@ async function take(run: Run, from: Settings, step: Step, before?: Progress): Pr
         const text = `${stdout}${stderr}\nThe preview refuses this step, so its settings were reverted.`;
         throw before ? new Error(`${text} Fix the cause, and run: ${run.cluster.command(command)}`) : new Refusal(text);
     }
+    if (before && !before.isApplied) {
+        await refuseOtherDeletions(stack).catch(afterFirstChange());
+    }
     return apply(run, progress, flags);
 }
 
-const repeat = async (run: Run, progress: Progress): Promise<Progress> =>
-    apply(run, progress, await write(run, progress.from, progress.step.settings));
+async function repeat(run: Run, progress: Progress): Promise<Progress> {
+    const flags = await write(run, progress.from, progress.step.settings);
+    await refuseOtherDeletions(run.stack).catch(afterFirstChange());
+    return apply(run, progress, flags);
+}
 
 async function apply({ cluster, stack }: Run, progress: Progress, flags: string[]): Promise<Progress> {
     if (!(await stack.up(flags))) {

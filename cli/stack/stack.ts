@@ -1,49 +1,25 @@
-/** Runs the user's Pulumi CLI on a stack of this project's own program, whose arguments are config keys. */
+/** Runs the user's Pulumi CLI on a stack. Whatever unprotects, destroys or refreshes is limited to the component of `etcdStack`. */
 import { spawn } from "child_process";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { namesOf } from "../../components/etcd-cluster/names";
+import { Project } from "../../stacks/project";
+import type { ConfigLayout } from "../../stacks/records";
 import { collect, waitForExit, succeeding, type Outcome } from "../cluster/kubectl";
 import { interruptIfOrphaned } from "../support/orphans";
-import type { Change } from "../procedures/procedure";
+import { State, targetArguments, type Place } from "./state";
 
-/** Where the stack's etcd cluster is. */
-export interface Place {
-    name: string;
-    namespace: string;
-    /** The UID of its cluster-state ConfigMap. */
-    uid?: string;
-}
-
-interface Resource {
-    type: string;
-    inputs?: Record<string, string>;
-    outputs?: { metadata?: { name?: string; uid?: string } };
-}
-
-/** The Pulumi.yaml of the project around this directory. */
-export function findProject(directory = process.cwd()): string | undefined {
-    const project = path.join(directory, "Pulumi.yaml");
-    if (fs.existsSync(project)) {
-        return project;
-    }
-    return path.dirname(directory) === directory ? undefined : findProject(path.dirname(directory));
-}
-
-/** Whether that project declares our settings as config keys. */
-export function hasStack(directory?: string): boolean {
-    const project = findProject(directory);
-    const text = project === undefined ? "" : fs.readFileSync(project, "utf8").replaceAll("\r", "");
-    // A Pulumi YAML program has the same word among its resources.
-    const config = /^config:.*(?:\n(?:[ #].*)?)*/m.exec(text)?.[0];
-    return /^ +confirmStorageMigration:/m.test(config ?? "");
-}
+/** A path such as clients.orders.generations, and its new value. Undefined removes it. */
+export type Change = [path: string, value: unknown];
 
 export class Stack {
+    /** Undefined outside a project, where a fully qualified name still selects a stack. */
+    readonly project = Project.find();
+
     private constructor(
         readonly name?: string,
+        readonly layout: ConfigLayout = {},
         private readonly otherConfigFile?: string,
     ) {}
 
@@ -54,56 +30,60 @@ export class Stack {
         );
     }
 
-    /** The file with the stack's config, which need not exist. */
-    get configFile(): string {
-        const project = findProject()!;
-        const directory = /^stackConfigDir: *["']?(.*?)["']?\s*$/m.exec(fs.readFileSync(project, "utf8"))?.[1] ?? ".";
-        const usual = path.resolve(project, "..", directory, `Pulumi.${this.name!.split("/").at(-1)}.yaml`);
-        return process.env.PULUMI_OPTION_CONFIG_FILE ?? usual;
+    withLayout({ configNamespace, argumentKeys }: ConfigLayout): Stack {
+        return new Stack(this.name, { configNamespace, argumentKeys });
+    }
+
+    /** Adds the settings' prefix to a key or path that has none. */
+    fullKey(key: string): string {
+        return /^[\w-]+:/.test(key) ? key : `${this.layout.configNamespace ?? this.project?.name}:${key}`;
     }
 
     /** Runs `work` on a copy of the config, to preview a change without making it. */
     async withConfigCopy<T>(work: (copy: Stack) => Promise<T>): Promise<T> {
         const directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-cluster-"));
-        const file = path.join(directory, path.basename(this.configFile));
+        const original = this.project!.configFile(this.name!);
+        const file = path.join(directory, path.basename(original));
         try {
-            fs.writeFileSync(file, fs.existsSync(this.configFile) ? fs.readFileSync(this.configFile) : "config: {}");
-            return await work(new Stack(this.name, file));
+            fs.writeFileSync(file, fs.existsSync(original) ? fs.readFileSync(original) : '{ "config": {} }');
+            return await work(new Stack(this.name, this.layout, file));
         } finally {
             fs.rmSync(directory, { recursive: true, force: true });
         }
     }
 
+    /** Asks for the secrets only if they locate a cluster, because that may need a passphrase. Without it, they stay encrypted. */
+    async state(): Promise<State> {
+        const state = new State(await this.read(["stack", "export"]));
+        const decrypted = state.needsSecrets ? await this.run(["stack", "export", "--show-secrets"]) : undefined;
+        return decrypted?.status === 0 ? new State(decrypted.stdout) : state;
+    }
+
     /** The ID of the Kubernetes cluster that the stack's first update has pinned; see stacks/cluster-of-stack.ts. */
     async pinnedCluster(): Promise<string | undefined> {
-        return (await this.resources()).find(({ type }) => type === "etcd:stacks:KubernetesCluster")?.inputs?.cluster;
+        return (await this.state()).pin?.cluster;
     }
 
-    /** Undefined if no update has created a cluster. */
+    /** Undefined if no update has created the configured cluster. */
     async place(): Promise<Place | undefined> {
-        const resources = await this.resources();
-        const { name, namespace } = resources.find(({ type }) => type === "etcd:index:EtcdCluster")?.inputs ?? {};
-        if (!name || !namespace) {
-            return undefined;
-        }
-        const clusterState = resources.find(({ outputs }) => outputs?.metadata?.name === namesOf(name).clusterState);
-        return { name, namespace, uid: clusterState?.outputs?.metadata?.uid };
+        return (await this.state()).placeOf();
     }
 
-    /** The values that are set. The project's own keys have no prefix. */
+    /** The values that are set. The settings have no prefix, and all other keys keep theirs. */
     async config(...flags: string[]): Promise<Record<string, string | undefined>> {
         const all = JSON.parse(await this.read(["config", "--json", ...flags])) as Record<string, { value?: string }>;
-        const withoutProject = (key: string) => (/^(kubernetes|stack):/.test(key) ? key : key.replace(/^[^:]*:/, ""));
+        const prefix = this.fullKey("");
+        const withoutPrefix = (key: string) => (key.startsWith(prefix) ? key.slice(prefix.length) : key);
         return Object.fromEntries(
-            Object.entries(all).map(([key, { value }]) => [withoutProject(key), value || undefined]),
+            Object.entries(all).map(([key, { value }]) => [withoutPrefix(key), value || undefined]),
         );
     }
 
     /** Removes each path first, so that no old item of a list or map remains. */
     async change(changes: Change[]): Promise<void> {
-        const values = changes.flatMap(([where, value]) => leaves(where, value));
+        const values = changes.flatMap(([where, value]) => leaves(this.fullKey(where), value));
         if (changes.length > 0) {
-            await this.read(["config", "rm-all", "--path", ...changes.map(([where]) => where)]);
+            await this.read(["config", "rm-all", "--path", ...changes.map(([where]) => this.fullKey(where))]);
         }
         if (values.length > 0) {
             await this.read(["config", "set-all", "--path", ...values.flatMap((value) => ["--plaintext", value])]);
@@ -112,11 +92,11 @@ export class Stack {
 
     /** The value goes through standard input, so it is in no process's arguments. */
     async set(key: string, value: string, kind: "secret" | "plaintext"): Promise<void> {
-        await this.read(["config", "set", `--${kind}`, key], value);
+        await this.read(["config", "set", `--${kind}`, this.fullKey(key)], value);
     }
 
-    preview(flags: string[]): Promise<Outcome> {
-        return this.run(["preview", ...flags]);
+    preview(flags: string[], variables?: NodeJS.ProcessEnv): Promise<Outcome> {
+        return this.run(["preview", ...flags], undefined, variables);
     }
 
     /** Shows Pulumi's output as progress. Returns whether the update succeeded. */
@@ -128,22 +108,29 @@ export class Stack {
         return (await waitForExit(update)) === 0;
     }
 
-    /** Without the values of secrets. */
-    async outputs(): Promise<Record<string, unknown>> {
-        return JSON.parse(await this.read(["stack", "output", "--json"])) as Record<string, unknown>;
-    }
-
     async unprotect(): Promise<void> {
-        await this.read(["state", "unprotect", "--all", "--yes"]);
+        // Older versions of Pulumi take only one URN.
+        for (const { urn } of (await this.state()).own().filter(({ protect }) => protect)) {
+            await this.read(["state", "unprotect", "--yes", urn]);
+        }
     }
 
+    /** If the program declares nothing else, the stack ends up empty. Pulumi refuses if another resource uses the component. */
     async destroy(): Promise<void> {
-        await this.read(["destroy", "--yes", "--skip-preview"]);
+        const state = await this.state();
+        const command = ["destroy", "--yes", "--skip-preview"];
+        if (state.others.length === 0) {
+            await this.read(command);
+        } else if (state.own().length > 0) {
+            await this.read([...command, ...targetArguments(state.own())]);
+        }
     }
 
     /** Also proves that no other update is running. Removes a lock only if its process on this machine has ended. */
     async refresh(): Promise<void> {
-        const refresh = () => this.run(["refresh", "--yes", "--skip-preview"]);
+        // Without a target, Pulumi would refresh everything. The pattern matches only the stack itself.
+        const targets = ["--target", "**::pulumi:pulumi:Stack::**", ...targetArguments((await this.state()).own())];
+        const refresh = () => this.run(["refresh", "--yes", "--skip-preview", ...targets]);
         let outcome = await refresh();
         if (outcome.status !== 0 && isAbandoned(outcome.stderr)) {
             await this.read(["cancel", "--yes"]);
@@ -156,17 +143,13 @@ export class Stack {
         }
     }
 
-    private async resources(): Promise<Resource[]> {
-        const state = JSON.parse(await this.read(["stack", "export"])) as { deployment?: { resources?: Resource[] } };
-        return state.deployment?.resources ?? [];
-    }
-
     private read(args: string[], input?: string): Promise<string> {
         return succeeding(this.run(args, input), `run pulumi ${args[0]}`);
     }
 
-    private run(args: string[], input?: string): Promise<Outcome> {
-        return collect(spawn("pulumi", this.withStackFlags(args)), { input, seconds: 1800 });
+    private run(args: string[], input?: string, variables?: NodeJS.ProcessEnv): Promise<Outcome> {
+        const env = { ...process.env, ...variables };
+        return collect(spawn("pulumi", this.withStackFlags(args), { env }), { input, seconds: 1800 });
     }
 
     private withStackFlags(args: string[]): string[] {
@@ -174,7 +157,9 @@ export class Stack {
             ...args,
             "--non-interactive",
             ...(this.name === undefined ? [] : ["--stack", this.name]),
-            ...(this.otherConfigFile === undefined ? [] : ["--config-file", this.otherConfigFile]),
+            ...(this.otherConfigFile === undefined || args[0] === "stack"
+                ? []
+                : ["--config-file", this.otherConfigFile]),
         ];
     }
 }

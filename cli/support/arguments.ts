@@ -54,10 +54,9 @@ export function add<Options, Arguments extends unknown[]>(
 ): Command {
     return described(parent, name, description, examples).action(async function (this: Command) {
         const options = this.optsWithGlobals<Selection>();
-        process.exitCode = await run(
-            await selectCluster(options, CAN_LOSE_DATA.includes(name)),
-            options as Options,
-            ...(this.processedArgs as Arguments),
+        const cluster = await selectCluster(options, CAN_LOSE_DATA.includes(name));
+        process.exitCode = await cluster.adaptErrors(
+            run(cluster, options as Options, ...(this.processedArgs as Arguments)),
         );
     });
 }

@@ -1,9 +1,20 @@
-/** The version of this package. */
+/** The directory and the manifest of this package. */
 import * as fs from "fs";
 import * as path from "path";
 
-export function packageVersion(): string {
-    // The compiled command is one directory deeper than its source.
-    const files = ["../../package.json", "../../../package.json"].map((file) => path.join(__dirname, file));
-    return (JSON.parse(fs.readFileSync(files.find(fs.existsSync)!, "utf8")) as { version: string }).version;
+interface Manifest {
+    version: string;
+    peerDependencies: Record<string, string>;
+    devDependencies: Record<string, string>;
 }
+
+export function packageDirectory(): string {
+    // The compiled command is one directory deeper than its source.
+    const directories = ["../..", "../../.."].map((each) => path.join(__dirname, each));
+    return directories.find((each) => fs.existsSync(path.join(each, "package.json")))!;
+}
+
+export const readManifest = (): Manifest =>
+    JSON.parse(fs.readFileSync(path.join(packageDirectory(), "package.json"), "utf8")) as Manifest;
+
+export const packageVersion = (): string => readManifest().version;

@@ -165,7 +165,10 @@ describe("a rollout step", () => {
         assert.match(none.verdict ?? "", /scaled to 0, so nothing was changed in etcd.*pulumi up --refresh/);
         const gone = runStep('pods_read() { KUBE_ERROR="Error (NotFound): no such set"; return 1; }');
         assert.deepEqual([gone.status, gone.out], [1, ""]);
-        assert.match(gone.verdict ?? "", /^there is nothing to roll out: .*NotFound.* run pulumi up --refresh$/);
+        assert.match(
+            gone.verdict ?? "",
+            /^there is nothing to roll out: .*NotFound.* run pulumi up --refresh --target \S+$/,
+        );
     });
 });
 

@@ -158,7 +158,10 @@ describe("a storage migration in a healthy cluster", () => {
         assert.deepEqual([blind.status, blind.changes, blind.statusText], [0, [], "waiting: refused"]);
         const { status, changes, verdict } = step({ code: `sed -i 1d "$STATE_DIR/../pvcs"` });
         assert.deepEqual([status, changes], [1, []]);
-        assert.equal(verdict, "PersistentVolumeClaim set-test is missing. Run pulumi up --refresh");
+        assert.equal(
+            verdict,
+            "PersistentVolumeClaim set-test is missing. Run pulumi up --refresh --target '**etcd:*:*Cluster**'",
+        );
     });
 
     it("fails before it replaces a volume if a database has outgrown the new one", () => {

@@ -89,7 +89,7 @@ export const CREDENTIALS = {
         description: "Identifies the cluster's data; 1 to 64 characters of A-Z a-z 0-9 . _ -",
         change: REFUSED,
         refusal:
-            "it identifies the data on the volumes. To reuse PVCs from an earlier stack, run pulumi destroy, which keeps the PVCs unless deletePvcsOnDestroy is set, and then pulumi up with their token",
+            "it identifies the data on the volumes. To reuse PVCs from an earlier stack, destroy the cluster, which keeps the PVCs unless deletePvcsOnDestroy is set, and then pulumi up with their token. See docs/operations.md, 'Destroy and recreate'",
     },
     jwtKeyGeneration: {
         kind: "integer",

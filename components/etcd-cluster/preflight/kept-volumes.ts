@@ -57,7 +57,7 @@ export async function findKeptVolumes(
             `That is ${used.length} of ${replicas} volumes. If they are no quorum, run etcd-cluster recover afterwards. It loses the writes that only the missing volumes had.`,
         "To delete their data for good, and start empty:",
         `  ${kubectlFor(api, namespace)} ${deletionArguments(left)} && pulumi up`,
-        "In your own program, confirmKeptVolumes is an argument. See docs/operations.md, 'Destroy and recreate'.",
+        "With new EtcdCluster, confirmKeptVolumes is an argument. See docs/operations.md, 'Destroy and recreate'.",
     ]
         .filter(Boolean)
         .join("\n");

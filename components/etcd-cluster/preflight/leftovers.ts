@@ -3,7 +3,7 @@ import type { KubernetesObject, V1Job, V1Pod } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 import { setTimeout as sleep } from "timers/promises";
 
-import { namesOf } from "../names";
+import { namesOf, REFRESHING_UPDATE } from "../names";
 import { kubectlFor, listJobPods, rejectionOf, tryRequest, type ApiServer } from "./api-server";
 import type { Creation, Journal, ObjectReference } from "./journal";
 
@@ -120,7 +120,7 @@ export async function warnIfMissing(api: ApiServer, { apiVersion, kind }: Kubern
     const read = () => api.objects.read({ apiVersion, kind, metadata: { name, namespace } });
     if (kind !== "Job" && (await rejectionOf(read()))?.reason === "NotFound") {
         await pulumi.log.warn(
-            `the ${kind} ${name} was deleted, perhaps by an interrupted update, and Pulumi has not recorded that. To create it again: pulumi up --refresh`,
+            `the ${kind} ${name} was deleted, perhaps by an interrupted update, and Pulumi has not recorded that. To create it again: ${REFRESHING_UPDATE}`,
         );
     }
 }

@@ -4,7 +4,7 @@
  */
 import type { V1ConfigMap, V1Job, V1StatefulSet } from "@kubernetes/client-node";
 
-import { RECORDED_STATE, STORAGE_MIGRATION, type Names } from "../names";
+import { RECORDED_STATE, STORAGE_MIGRATION, type Names, REFRESHING_UPDATE } from "../names";
 import { kubectlFor, rejectionOf, tryRequest, type Connect } from "./api-server";
 import { leftoverError } from "./leftovers";
 
@@ -56,7 +56,7 @@ export async function refuseSecondStatefulSet(connect: Connect, next: V1Stateful
     if (await isMigratedTo(connect, named(next), migrationOf(next))) {
         const { name, namespace } = named(next);
         throw new Error(
-            `refused, no member was changed: replacing the StatefulSet ${name} would stop all members at once. To restart them one at a time, give restartTrigger a new value instead of using --replace. If an interrupted update has created it, this keeps its pods and volumes:\n  ${kubectlFor((await connect())!, namespace)} delete statefulset ${name} --cascade=orphan && pulumi up --refresh`,
+            `refused, no member was changed: replacing the StatefulSet ${name} would stop all members at once. To restart them one at a time, give restartTrigger a new value instead of using --replace. If an interrupted update has created it, this keeps its pods and volumes:\n  ${kubectlFor((await connect())!, namespace)} delete statefulset ${name} --cascade=orphan && ${REFRESHING_UPDATE}`,
         );
     }
 }
@@ -65,6 +65,6 @@ export async function refuseSecondStatefulSet(connect: Connect, next: V1Stateful
 export async function refuseDeletedJob(connect: Connect, job: V1Job): Promise<void> {
     const api = await connect();
     if (api && (await rejectionOf(api.batch.readNamespacedJob(named(job))))?.reason === "NotFound") {
-        throw new Error(`the Job ${job.metadata!.name} was deleted. To run it again: pulumi up --refresh`);
+        throw new Error(`the Job ${job.metadata!.name} was deleted. To run it again: ${REFRESHING_UPDATE}`);
     }
 }

@@ -29,7 +29,8 @@ const COMMANDS = [
     `k scale statefulset SET --replicas 0 || test -z "$(k get statefulset SET --ignore-not-found --output name)"`,
     `k wait pod --selector LABELS --for delete --timeout 300s`,
     `check_empty`,
-    `pulumi destroy --target 'URN' --target-dependents`,
+    // With --target-dependents, Pulumi would also destroy the applications that use the cluster's outputs.
+    `pulumi destroy --target 'URN' $(pulumi stack export | awk -F '"' -v parent='URN' '$2 == "urn" { urn = $4 } $2 == "parent" && $4 == parent { print "--target=" urn }')`,
     `k delete persistentvolumeclaim --selector LABELS`,
     `)`,
 ];

@@ -445,5 +445,5 @@ describe("a StatefulSet that was scaled to 0", () => {
         assert.match(next("all 1 members run revision db-1a\n", [60, 5, 5]), /--replicas=3$/));
 
     it("returns to the stack's size if no rollout has reported one", () =>
-        assert.equal(next("the client users are up to date"), "pulumi up --refresh"));
+        assert.equal(next("the client users are up to date"), "pulumi up --refresh --target '**etcd:*:*Cluster**'"));
 });

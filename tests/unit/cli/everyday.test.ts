@@ -12,7 +12,7 @@ import { readsInput } from "../../../cli/commands/etcdctl";
 import { withoutCrashDetails } from "../../../cli/commands/report";
 import { describe as describeStatus, buildStatus } from "../../../cli/commands/status";
 import { findSecretManager } from "../../../cli/procedures/own-secret";
-import { hasStack } from "../../../cli/stack/stack";
+import { seemsConfigured } from "../../../cli/stack/location";
 import { chooseExitCode, NoCluster } from "../../../cli/support/errors";
 import { nextRunOf } from "../../../components/etcd-cluster/config/cron";
 import { CHECKOUT } from "../../../tools/support/paths";
@@ -158,7 +158,7 @@ describe("rotate and migrate", () => {
             const program =
                 "config:\n  a: b\nresources:\n  etcd:\n    properties:\n      confirmStorageMigration: 1Gi\n";
             fs.writeFileSync(path.join(directory, "Pulumi.yaml"), program);
-            assert.deepEqual([hasStack(directory), hasStack(CHECKOUT)], [false, true]);
+            assert.deepEqual([seemsConfigured(directory), seemsConfigured(CHECKOUT)], [false, true]);
         } finally {
             fs.rmSync(directory, { recursive: true });
         }

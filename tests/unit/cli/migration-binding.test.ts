@@ -7,7 +7,7 @@ import * as path from "path";
 import { requireSameObjects } from "../../../cli/migration/binding";
 import type { Migration } from "../../../cli/migration/progress";
 import { requireProviderCluster } from "../../../cli/stack/provider";
-import type { Stack } from "../../../cli/stack/stack";
+import type { Location } from "../../../cli/stack/location";
 import { Refusal } from "../../../cli/support/errors";
 
 const accepts = (check: Promise<unknown>) =>
@@ -91,12 +91,11 @@ describe("the options of a procedure", () => {
         Object.assign(process.env, KUBECONFIG === undefined ? {} : { KUBECONFIG });
     });
 
-    function check(selection: object, secret?: string) {
-        const config = async (flag?: string) => ({
-            "kubernetes:context": "prod",
-            ...(secret && { "kubernetes:kubeconfig": flag && secret }),
-        });
-        return requireProviderCluster({ name: "new", config } as unknown as Stack, selection);
+    async function check(selection: object, kubeconfig?: string) {
+        return requireProviderCluster(
+            { stack: { name: "new" }, provider: { context: "prod", kubeconfig } } as Location,
+            selection,
+        );
     }
 
     it("may name the provider's cluster in any way", async () => {
@@ -104,13 +103,14 @@ describe("the options of a procedure", () => {
             assert.ok(await accepts(check(selection)));
         }
         assert.ok(await accepts(check({ kubeconfig: file("west") }, kubeconfig("west"))));
+        assert.equal((await check({}, kubeconfig("west")))?.server, "https://prod.west");
         assert.ok(await accepts(check({ kubeconfig: file("west") }, file("west"))));
     });
 
     it("get a command if the stack names no context", async () => {
-        const stack = { name: "old", config: async () => ({}) } as unknown as Stack;
-        await assert.rejects(
-            requireProviderCluster(stack, { context: "test" }),
+        const location = { stack: { name: "old" }, provider: {} } as Location;
+        assert.throws(
+            () => requireProviderCluster(location, { context: "test" }),
             /Next: kubectl config use-context test/,
         );
     });
@@ -118,6 +118,6 @@ describe("the options of a procedure", () => {
     it("are refused if they select another cluster, also under the same context name", async () => {
         await assert.rejects(check({ kubeconfig: file("west") }), /prod.west.*prod.east.*export KUBECONFIG=/);
         assert.ok(!(await accepts(check({ context: "test" }))));
-        assert.ok(!(await accepts(check({}, kubeconfig("west")))));
+        assert.ok(!(await accepts(check({ kubeconfig: file("east") }, kubeconfig("west")))));
     });
 });

@@ -70,7 +70,10 @@ describe("a pod on an older revision", () => {
 
     it("is reported with the pending change, if no rollout is applying it", async () => {
         const [finding] = await findings({ old: OLD, new: CHANGED }, rollout("Complete"));
-        assert.deepEqual([finding?.id, finding?.next], ["change-pending", "pulumi up --refresh"]);
+        assert.deepEqual(
+            [finding?.id, finding?.next],
+            ["change-pending", "pulumi up --refresh --target '**etcd:*:*Cluster**'"],
+        );
         assert.match(finding!.problem, /db-0.*: ETCD_LOG_LEVEL\.$/);
     });
 

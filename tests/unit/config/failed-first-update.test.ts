@@ -32,7 +32,15 @@ function run(
         }
     }
     fs.writeFileSync(path.join(directory, "claims"), claims);
-    program("pulumi", `case $1 in config) echo here ;; *) echo "pulumi $*" >>"${log}" ;; esac`);
+    const resources = [
+        { urn: "child", parent: URN },
+        { urn: "application", parent: `${URN}-2`, dependencies: [URN] },
+    ];
+    fs.writeFileSync(path.join(directory, "export"), JSON.stringify({ resources }, undefined, 4));
+    program(
+        "pulumi",
+        `case $1 in config) echo here ;; stack) cat "${directory}/export" ;; *) echo "pulumi $*" >>"${log}" ;; esac`,
+    );
     program(
         "kubectl",
         `[ "$1 $2 $3 $4" = "--context here --namespace apps" ] || exit 1
@@ -57,7 +65,7 @@ function run(
 const ALL = [
     "scale statefulset",
     "wait",
-    `pulumi destroy --target ${URN} --target-dependents`,
+    `pulumi destroy --target ${URN} --target=child`,
     "delete persistentvolumeclaim",
 ];
 const claim = (ordinal: number, phase: string) => `datadir-mine-${ordinal},${phase}\n`;

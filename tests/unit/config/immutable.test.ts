@@ -135,7 +135,7 @@ describe("the change hooks", () => {
         const corrected = { ...typo, tlsIssuer: "company" };
         await assert.rejects(
             async () => runHook(typo, corrected, {}),
-            /tls cannot .*compnay[^]*If none has ever succeeded[^]*\n {4}pulumi destroy --target 'urn:etcd' --target-dependents\n/,
+            /tls cannot .*compnay[^]*If none has ever succeeded[^]*\n {4}pulumi destroy --target 'urn:etcd' /,
         );
         await assert.rejects(async () => runHook(typo, corrected, { version: "3.6.16" }), /'tlsCaGenerations\[0\]' 2$/);
     });

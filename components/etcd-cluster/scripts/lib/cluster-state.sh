@@ -26,7 +26,7 @@ cluster_state_read_with_statefulset() {
 cluster_state_await() {
     until cluster_state_read_with_statefulset; do
         log_phase waiting
-        log_reason "$1" "$2; ConfigMap $CLUSTER_STATE_NAME or the StatefulSet cannot be read: $KUBE_ERROR. If it was deleted, run pulumi up --refresh to recreate it."
+        log_reason "$1" "$2; ConfigMap $CLUSTER_STATE_NAME or the StatefulSet cannot be read: $KUBE_ERROR. If it was deleted, run pulumi up --refresh --target '**etcd:*:*Cluster**' to recreate it."
         sleep 2
     done
 }

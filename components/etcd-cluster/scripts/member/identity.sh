@@ -61,7 +61,7 @@ identity_late_steps() {
     if takeover_matches_cluster && takeover_matches_generation; then
         printf 'To keep this volume too: "%s".' "$(kept_command || echo etcd-cluster doctor)"
     elif kept_list "$ORDINAL" >/dev/null; then
-        printf 'This stack has other data already. To delete the data on this volume for good, in this Kubernetes context: "%s && %s delete pvc/datadir-%s pod/%s". To use it instead, run pulumi destroy without deletePvcsOnDestroy, and then pulumi up.' \
+        printf 'This stack has other data already. To delete the data on this volume for good, in this Kubernetes context: "%s && %s delete pvc/datadir-%s pod/%s". To use it instead, destroy the cluster without deletePvcsOnDestroy as docs/operations.md describes, and then run pulumi up.' \
             "$(kept_context_guard)" "kubectl -n $POD_NAMESPACE" "$POD_NAME" "$POD_NAME"
     else
         printf 'This stack has other data already, and the PVC cannot be read: %s.' "$KUBE_ERROR"

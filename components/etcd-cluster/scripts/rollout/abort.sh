@@ -12,14 +12,14 @@ abort_if_no_password() {
 # abort_if_deleted: aborts if the StatefulSet was deleted.
 abort_if_deleted() {
     case $KUBE_ERROR in
-        *'NotFound'*) abort_with "there is nothing to roll out: $KUBE_ERROR. To recreate it, run pulumi up --refresh" ;;
+        *'NotFound'*) abort_with "there is nothing to roll out: $KUBE_ERROR. To recreate it, run pulumi up --refresh --target '**etcd:*:*Cluster**'" ;;
     esac
 }
 
 # abort_if_too_many_replicas: aborts if the StatefulSet was scaled with kubectl above the supported maximum.
 abort_if_too_many_replicas() {
     if [ "$STS_REPLICAS" -le "$MAX_REPLICAS" ]; then return 0; fi
-    abort_with "StatefulSet $SET_NAME has $STS_REPLICAS replicas, but at most $MAX_REPLICAS are supported. No member was restarted. Scale it down with kubectl scale statefulset $SET_NAME --replicas=$MAX_REPLICAS and run pulumi up again, or run pulumi up --refresh to return to the configured number"
+    abort_with "StatefulSet $SET_NAME has $STS_REPLICAS replicas, but at most $MAX_REPLICAS are supported. No member was restarted. Scale it down with kubectl scale statefulset $SET_NAME --replicas=$MAX_REPLICAS and run pulumi up again, or run pulumi up --refresh --target '**etcd:*:*Cluster**' to return to the configured number"
 }
 
 # abort_if_vetoed: aborts if a live quorum vetoed the recovery that Pulumi requests.

@@ -115,7 +115,7 @@ step() {
         return 1
     fi
     if [ "$STS_REPLICAS" -eq 0 ]; then
-        abort_with "StatefulSet $SET_NAME is scaled to 0, so nothing was changed in etcd, including its passwords and users. Keep the current settings and run pulumi up --refresh to start the members and apply them"
+        abort_with "StatefulSet $SET_NAME is scaled to 0, so nothing was changed in etcd, including its passwords and users. Keep the current settings and run pulumi up --refresh --target '**etcd:*:*Cluster**' to start the members and apply them"
     fi
     if clients_reconcile_if_changed; then
         if members_are_unchanged; then

@@ -20,7 +20,7 @@ volumes_read() {
     template=$template'{{if .status.capacity}}{{.metadata.name}} capacity {{.status.capacity.storage}}{{"\n"}}{{end}}{{end}}'
     # shellcheck disable=SC2086 # one word per PVC
     kube get persistentvolumeclaims "$TEST_VOLUME" $names --ignore-not-found -o "go-template=$template" >"$SCRATCH_DIR/pvcs" || return 1
-    if ! grep -q "^$TEST_VOLUME " "$SCRATCH_DIR/pvcs"; then abort_with "PersistentVolumeClaim $TEST_VOLUME is missing. Run pulumi up --refresh"; fi
+    if ! grep -q "^$TEST_VOLUME " "$SCRATCH_DIR/pvcs"; then abort_with "PersistentVolumeClaim $TEST_VOLUME is missing. Run pulumi up --refresh --target '**etcd:*:*Cluster**'"; fi
     small=$(grep '^[^ ]* capacity ' "$SCRATCH_DIR/pvcs" | pvc_smaller_than capacity "$NEW_VOLUME_BYTES" | tr '\n' ' ')
     awk -v small=" $small" '$2 == "capacity" { next }
         { is_small = index(small, " " $1 " "); ordinal = $1; sub(/^.*-/, "", ordinal); volume = $2; deleted = ($NF ~ /Z$/ ? "yes" : "no"); uid = $3; $1 = $2 = $3 = "" }

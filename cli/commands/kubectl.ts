@@ -1,0 +1,27 @@
+/** `kubectl`: the only way for a printed kubectl command to use a kubeconfig that is stored in a stack. */
+import type { Cluster, Selection } from "../cluster/cluster";
+import { waitForExit } from "../cluster/kubectl";
+import { clusterOfStack, connectThrough, findCluster } from "../cluster/select";
+import { locateConfigured, locateInState } from "../stack/location";
+import { chooseAccess } from "../stack/provider";
+import { Stack } from "../stack/stack";
+
+export async function kubectl(selection: Selection, args: string[]): Promise<number> {
+    const cluster = selection.stack === undefined ? await findCluster(selection) : await reachStack(selection);
+    return waitForExit(cluster.kubectl.start(args, "inherit"));
+}
+
+/** A migration prints commands before the cluster's objects exist, and after they are gone. */
+async function reachStack(selection: Selection): Promise<Cluster> {
+    const stack = await Stack.select(selection.stack);
+    const state = await stack.state();
+    const isRecorded = state.components.some(
+        (each) => state.providerOf(each) && (selection.name ?? each.inputs?.name) === each.inputs?.name,
+    );
+    const planned = isRecorded ? undefined : await locateConfigured(stack, state);
+    const isPlanned = planned !== undefined && (selection.name ?? planned.name) === planned.name;
+    const location = isPlanned ? planned : await locateInState(stack, state, selection);
+    // The environment's kubeconfig may lead anywhere.
+    const needsCheck = location.uid !== undefined && chooseAccess(location, selection).kubeconfig === undefined;
+    return needsCheck ? clusterOfStack(location, selection) : connectThrough(location, selection);
+}

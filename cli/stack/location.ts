@@ -1,0 +1,145 @@
+/** Finds where a stack's etcd cluster is: from the state, or from the program before the first update. */
+import * as fs from "fs";
+import * as path from "path";
+
+import type { ProviderSettings } from "../../components/etcd-cluster/preflight/provider-settings";
+import { Project } from "../../stacks/project";
+import { DESCRIPTION_FILE, type Description } from "../../stacks/records";
+import type { Selection } from "../cluster/cluster";
+import { NoCluster, Refusal, UsageError } from "../support/errors";
+import { quoted, say } from "../support/output";
+import { createPrivateFile } from "../support/private-file";
+import { Stack } from "./stack";
+import { isDefaultProvider, type Place, type Resource, type State } from "./state";
+
+export interface Location extends Place {
+    stack: Stack;
+    provider: ProviderSettings;
+    hasDefaultProvider: boolean;
+    /** Whether `etcdStack` has created the cluster, so that config keys change it. */
+    isConfigured: boolean;
+    /** The options that limit a printed Pulumi command to this cluster. */
+    targets?: string;
+    /** The values that the program passes as arguments. The state does not have them. */
+    args?: Description["args"];
+}
+
+const NEEDS_PASSPHRASE = "If the stack has a passphrase, set PULUMI_CONFIG_PASSPHRASE.";
+
+/** `--name` and `-n` choose among several clusters. */
+export async function locateInState(stack: Stack, state: State, { name, namespace }: Selection): Promise<Location> {
+    const all = state.components.filter((each) => state.placeOf(each));
+    if (all.length === 0) {
+        throw new NoCluster(
+            state.needsSecrets
+                ? `the cluster's namespace is a secret that Pulumi cannot decrypt. ${NEEDS_PASSPHRASE}`
+                : "the stack has no etcd cluster. Choose another stack with --stack. For a cluster of another program, rotate and migrate take --print.",
+        );
+    }
+    const matching = all.filter(
+        ({ inputs }) =>
+            (name ?? inputs!.name) === inputs!.name && (namespace ?? inputs!.namespace) === inputs!.namespace,
+    );
+    if (matching.length === 1) {
+        return locateComponent(stack, state, matching[0]!);
+    }
+    const choices = all.map(({ inputs }) => `\n  -n ${inputs!.namespace} --name ${inputs!.name}`);
+    if (matching.length === 0) {
+        throw new NoCluster(
+            `the stack has no such etcd cluster. Choose another stack with --stack, or one of:${choices.join("")}`,
+        );
+    }
+    throw new UsageError(
+        new Set(choices).size === choices.length
+            ? `the stack has several etcd clusters. Add one of:${choices.join("")}`
+            : "the stack has several etcd clusters with the same name and namespace. Use --kubeconfig or --context instead of --stack.",
+    );
+}
+
+async function locateComponent(stack: Stack, state: State, component: Resource): Promise<Location> {
+    const recorded = state.providerOf(component);
+    const hasDefaultProvider = recorded === undefined || isDefaultProvider(recorded);
+    const { kubeconfig, context, cluster } = recorded?.inputs ?? {};
+    if ([kubeconfig, context, cluster].includes(null)) {
+        say(
+            `note: Pulumi cannot decrypt the provider's settings, so this tries your own kubeconfig. ${NEEDS_PASSPHRASE}`,
+        );
+    }
+    const configured = hasDefaultProvider && stack.project ? await readProviderConfig(stack) : undefined;
+    const layout = component === state.configured ? state.pin : undefined;
+    return {
+        ...state.placeOf(component)!,
+        stack: stack.withLayout(layout ?? {}),
+        provider: configured ?? {
+            kubeconfig: kubeconfig || undefined,
+            context: context || undefined,
+            cluster: cluster || undefined,
+        },
+        hasDefaultProvider,
+        isConfigured: layout !== undefined,
+        targets: state.printedTargets(component),
+    };
+}
+
+/** The config may be newer than the state. Undefined if it selects no cluster, as in a clone that lacks the stack's file. */
+async function readProviderConfig(stack: Stack): Promise<ProviderSettings | undefined> {
+    const keys = ["kubernetes:kubeconfig", "kubernetes:context", "kubernetes:cluster"];
+    const visible = await stack.config();
+    const hasSecret = keys.some((key) => key in visible && visible[key] === undefined);
+    const config = hasSecret ? await stack.config("--show-secrets").catch(() => visible) : visible;
+    const [kubeconfig, context, cluster] = keys.map((key) => config[key]);
+    return (kubeconfig ?? context) ? { kubeconfig, context, cluster } : undefined;
+}
+
+/** The cluster of `etcdStack`, which need not exist yet. Undefined if the program does not call that function. */
+export async function locateConfigured(stack: Stack, state: State): Promise<Location | undefined> {
+    if (state.pin && state.placeOf() && state.providerOf(state.configured!)) {
+        return locateComponent(stack, state, state.configured!);
+    }
+    const file = createPrivateFile("");
+    const { status, stdout, stderr } = await stack.preview([], { [DESCRIPTION_FILE]: file });
+    const text = fs.readFileSync(file, "utf8");
+    if (text === "") {
+        return status === 0 ? undefined : tolerate(new Refusal(`${stdout}${stderr}\nThe program's preview fails.`));
+    }
+    const { name, namespace, provider, hasDefaultProvider, args, ...layout } = JSON.parse(text) as Description;
+    if (name === undefined || namespace === undefined || provider === undefined) {
+        throw new Refusal(
+            "the preview does not know the namespace or the provider's settings yet. First create the resources that they come from, whose URNs pulumi preview --show-urns lists.",
+            `pulumi up --stack ${quoted(stack.name!)} --target URN`,
+        );
+    }
+    return {
+        name,
+        namespace: namespace.trim(),
+        stack: stack.withLayout(layout),
+        provider,
+        hasDefaultProvider,
+        isConfigured: true,
+        args,
+    };
+}
+
+/** The stack that `rotate` and `migrate` work on. Undefined outside a project, where they only print their steps. */
+export async function openStack(name?: string): Promise<{ stack: Stack; state: State } | undefined> {
+    const open = async () => {
+        const stack = await Stack.select(name);
+        return { stack, state: await stack.state() };
+    };
+    return Project.find() && (name === undefined ? open().catch(tolerate) : open());
+}
+
+/** Only a hint for when Pulumi cannot say, because a program may call the function in another file. */
+export function seemsConfigured(directory?: string): boolean {
+    const program = path.join(Project.find(directory)?.directory ?? ".", "index.ts");
+    return fs.existsSync(program) && fs.readFileSync(program, "utf8").includes("etcdStack");
+}
+
+/** The steps for a program without `etcdStack` are printed, which needs no Pulumi. */
+function tolerate(error: Error): undefined {
+    if (seemsConfigured()) {
+        throw error;
+    }
+    say(`note: this continues without the project's stack: ${error instanceof Refusal ? error.why : error.message}`);
+    return undefined;
+}

@@ -1,0 +1,59 @@
+/** What a procedure checks in a program that has arguments or resources of its own. */
+import { Refusal } from "../support/errors";
+import { quoted } from "../support/output";
+import type { Stack } from "./stack";
+import { targetArguments, type Resource } from "./state";
+
+/** `paths` are all that the procedure will change. `command` runs it. */
+export function refuseArguments({ layout }: Stack, paths: string[], command: string): void {
+    const keys = (layout.argumentKeys ?? []).filter((key) => paths.some((path) => path.split(/[.[]/)[0] === key));
+    if (keys.length > 0) {
+        throw new Refusal(
+            `this must change ${keys.join(" and ")} in the config, but the program passes that to etcdStack in args. Move it to the config, and apply that to an existing cluster with pulumi up.\nOr edit the program for each step: ${command} --print`,
+        );
+    }
+}
+
+const updateOf = (stack: Stack, resources: Resource[]): string =>
+    ["pulumi", "up", "--stack", stack.name!, ...targetArguments(resources)].map(quoted).join(" ");
+
+const listOf = (resources: Resource[]): string => resources.map(({ urn }) => `\n  ${urn}`).join("");
+
+/** A procedure's update runs the whole program without a question. Only a resource that uses the cluster may be replaced by it. */
+export async function refuseOtherDeletions(stack: Stack): Promise<void> {
+    const { others, dependents } = await stack.state();
+    if (others.length === 0) {
+        return;
+    }
+    const { status, stdout } = await stack.preview(["--json"]);
+    if (status !== 0) {
+        const readable = await stack.preview([]);
+        throw new Refusal(
+            `${readable.stdout}${readable.stderr}\nThe preview fails. Fix the cause, and run this again.`,
+        );
+    }
+    const { steps = [] } = JSON.parse(stdout) as { steps?: { op: string; urn: string }[] };
+    const deleted = others.filter((each) =>
+        steps.some(
+            ({ op, urn }) =>
+                urn === each.urn && (op === "delete" || (op.includes("replace") && !dependents.includes(each))),
+        ),
+    );
+    if (deleted.length > 0) {
+        throw new Refusal(
+            `the update would also delete or replace these resources of your program:${listOf(deleted)}\nRevert that change, or apply it first.`,
+            updateOf(stack, deleted),
+        );
+    }
+}
+
+/** Pulumi destroys the component only together with the resources that use it. */
+export async function refuseDependents(stack: Stack): Promise<void> {
+    const { dependents } = await stack.state();
+    if (dependents.length > 0) {
+        throw new Refusal(
+            `these resources of your program depend on the new cluster:${listOf(dependents)}\nPoint them at the old cluster in the program, apply only that, and run this again.`,
+            updateOf(stack, dependents),
+        );
+    }
+}

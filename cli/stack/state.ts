@@ -1,0 +1,131 @@
+/** Finds the etcd clusters in a stack's state, and tells their resources from the program's others. */
+import { COMPONENT_TYPE, namesOf, OWN_TARGETS } from "../../components/etcd-cluster/names";
+import { PIN_TYPE, RESOURCE_NAME, type ConfigLayout } from "../../stacks/records";
+import { quoted } from "../support/output";
+
+/** A value that is still encrypted is null. */
+export interface Resource {
+    urn: string;
+    type: string;
+    id?: string;
+    parent?: string;
+    provider?: string;
+    protect?: boolean;
+    dependencies?: string[];
+    deletedWith?: string;
+    inputs?: Record<string, string | null | undefined>;
+    outputs?: { metadata?: { name?: string; uid?: string }; endpoint?: string; endpoints?: string[] };
+}
+
+export interface Place {
+    name: string;
+    namespace: string;
+    /** The UID of the cluster-state ConfigMap. */
+    uid?: string;
+}
+
+/** The key that marks a secret in a Pulumi state, and its value. */
+const SIGNATURE = "4dabf18193072939515e22adb298388d";
+const SECRET = "1b47061264138c4ac30d75fd1eb44270";
+
+function revealed(_: string, value: unknown): unknown {
+    const { [SIGNATURE]: signature, plaintext = "null" } = (value ?? {}) as Record<string, string | undefined>;
+    return signature === SECRET ? JSON.parse(plaintext, revealed) : value;
+}
+
+const nameOf = ({ urn }: Resource): string => urn.split("::").slice(3).join("::");
+
+export const isDefaultProvider = (resource: Resource): boolean =>
+    resource.type.startsWith("pulumi:providers:") && /^default(_|$)/.test(nameOf(resource));
+
+export const targetArguments = (resources: Resource[]): string[] => resources.flatMap(({ urn }) => ["--target", urn]);
+
+export class State {
+    private readonly resources: Resource[];
+
+    /** `exported` is the output of `pulumi stack export`. */
+    constructor(exported: string) {
+        const { deployment } = JSON.parse(exported, revealed) as { deployment?: { resources?: Resource[] } };
+        this.resources = deployment?.resources ?? [];
+    }
+
+    get components(): Resource[] {
+        return this.resources.filter(({ type }) => type === COMPONENT_TYPE);
+    }
+
+    /** In a program that calls `etcdStack`, the component that the config controls. */
+    get configured(): Resource | undefined {
+        const named = this.components.filter((each) => nameOf(each) === RESOURCE_NAME);
+        return named.length === 1 ? named[0] : undefined;
+    }
+
+    /** What `etcdStack` has recorded. Undefined in any other program. */
+    get pin(): (ConfigLayout & { cluster?: string }) | undefined {
+        const pin = this.resources.find(({ type }) => type === PIN_TYPE);
+        return pin && { ...pin.inputs };
+    }
+
+    /** Whether a value that locates a cluster is encrypted. */
+    get needsSecrets(): boolean {
+        return this.components.some((component) => {
+            const { kubeconfig, context, cluster } = this.providerOf(component)?.inputs ?? {};
+            return [component.inputs?.namespace, kubeconfig, context, cluster].includes(null);
+        });
+    }
+
+    placeOf(component = this.configured): Place | undefined {
+        const { name, namespace } = component?.inputs ?? {};
+        if (!name || !namespace) {
+            return undefined;
+        }
+        const clusterState = this.own(component).find(
+            ({ outputs }) => outputs?.metadata?.name === namesOf(name).clusterState,
+        );
+        return { name, namespace, uid: clusterState?.outputs?.metadata?.uid };
+    }
+
+    /** Undefined until the component has a Kubernetes object. */
+    providerOf(component: Resource): Resource | undefined {
+        const reference = this.own(component).find(({ type }) => type.startsWith("kubernetes:"))?.provider;
+        return this.resources.find(({ urn, id }) => `${urn}::${id}` === reference);
+    }
+
+    /** The component, the children that it has registered, and its pin. A program may give it other children. */
+    own(component = this.configured): Resource[] {
+        const isChild = (each: Resource): boolean =>
+            component !== undefined &&
+            each.parent === component.urn &&
+            /^(kubernetes|random|tls|pulumi):/.test(each.type) &&
+            `${nameOf(each)}-`.startsWith(`${nameOf(component)}-`);
+        const hasPin = component === this.configured;
+        return this.resources.filter(
+            (each) => each === component || isChild(each) || (hasPin && each.type === PIN_TYPE),
+        );
+    }
+
+    /** The resources that the program declares beside the configured component. */
+    get others(): Resource[] {
+        const own = this.own();
+        return this.resources.filter(
+            (each) => !own.includes(each) && each.type !== "pulumi:pulumi:Stack" && !isDefaultProvider(each),
+        );
+    }
+
+    /** The other resources that use the configured component, also indirectly. A state lists a resource after its dependencies. */
+    get dependents(): Resource[] {
+        const used = new Set<string | undefined>(this.own().map(({ urn }) => urn));
+        for (const { urn, parent, deletedWith, dependencies = [] } of this.others) {
+            if ([parent, deletedWith, ...dependencies].some((each) => used.has(each))) {
+                used.add(urn);
+            }
+        }
+        return this.others.filter(({ urn }) => used.has(urn));
+    }
+
+    /** The options that limit a printed command to this component: the short pattern, unless that matches more. */
+    printedTargets(component = this.configured): string {
+        const own = this.own(component);
+        const isExact = this.resources.every((each) => own.includes(each) || !/etcd:[^:]*:[^:]*Cluster/.test(each.urn));
+        return isExact ? OWN_TARGETS : targetArguments(own).map(quoted).join(" ");
+    }
+}

@@ -1,0 +1,84 @@
+// What the command takes from a stack's state, and how it prints commands for that stack.
+import assert from "node:assert/strict";
+import { spawn } from "child_process";
+import { once } from "events";
+import * as fs from "fs";
+
+import type { Location } from "../../../cli/stack/location";
+import { adaptCommands } from "../../../cli/stack/printed";
+import { State, type Resource } from "../../../cli/stack/state";
+import { COMPONENT_TYPE, OWN_TARGETS, REFRESHING_UPDATE } from "../../../components/etcd-cluster/names";
+import { waitFor } from "../../support/shell/wait";
+
+const resource = (type: string, name: string, more: Partial<Resource> = {}): Resource => ({
+    urn: `urn:pulumi:dev::etcd::${more.parent ? `${COMPONENT_TYPE}$` : ""}${type}::${name}`,
+    type,
+    ...more,
+});
+const stateOf = (...resources: Resource[]) => new State(JSON.stringify({ deployment: { resources } }));
+
+describe("a stack's state", () => {
+    const component = resource(COMPONENT_TYPE, "etcd");
+    const child = resource("kubernetes:apps/v1:StatefulSet", "etcd", { parent: component.urn });
+    const eks = resource("eks:index:Cluster", "main");
+
+    it("does not count a child that the program has added as the component's", () => {
+        const bucket = resource("aws:s3/bucket:Bucket", "etcd-backups", { parent: component.urn });
+        const policy = resource("aws:iam/policy:Policy", "backups", { dependencies: [bucket.urn] });
+        const state = stateOf(eks, component, child, bucket, policy);
+        assert.deepEqual(state.own(), [component, child]);
+        assert.deepEqual(state.dependents, [bucket, policy]);
+        assert.notEqual(state.printedTargets(), OWN_TARGETS);
+    });
+
+    it("gives exact targets if the pattern would match a second cluster", () => {
+        assert.equal(stateOf(eks, component, child).printedTargets(), OWN_TARGETS);
+        assert.equal(
+            stateOf(component, child, resource(COMPONENT_TYPE, "etcd-2")).printedTargets(),
+            `--target ${component.urn} --target '${child.urn}'`,
+        );
+    });
+});
+
+describe("a printed Pulumi command", () => {
+    const stack = { name: "prod", layout: { configNamespace: "db", argumentKeys: ["version"] } };
+    const adapted = (text: string) =>
+        adaptCommands(text, { stack, isConfigured: true, targets: "--target '$1'" } as Location);
+
+    it("names the stack, the config namespace and the targets", () => {
+        for (const [text, expected] of Object.entries({
+            "pulumi config set --path a.b 1 && pulumi up":
+                "pulumi config set --stack prod --path db:a.b 1 && pulumi up --stack prod",
+            "pulumi config rm stack:procedure": "pulumi config rm --stack prod stack:procedure",
+            "Run: pulumi config rm tls --stack prod": "Run: pulumi config rm db:tls --stack prod",
+            [REFRESHING_UPDATE]: "pulumi up --stack prod --refresh --target '$1'",
+            "pulumi up failed. If no pulumi up is running": "pulumi up failed. If no pulumi up is running",
+        })) {
+            assert.equal(adapted(text), expected);
+            assert.equal(adapted(expected), expected);
+        }
+    });
+
+    it("says when the program passes the key as an argument", () => {
+        assert.match(adapted("pulumi config set version 3.6.18"), /# in your program, change the argument version/);
+    });
+});
+
+describe("the file with a stack's kubeconfig", () => {
+    for (const hasProc of new Set([fs.existsSync("/proc/self/fd"), false])) {
+        it(`is gone after a kill, ${hasProc ? "with" : "without"} /proc`, async () => {
+            const script = `console.log(require(process.argv[1]).createPrivateFile("secret", ${hasProc})); process.stdin.resume()`;
+            const args = ["--require", "tsx/cjs", "-e", script, require.resolve("../../../cli/support/private-file")];
+            const command = spawn(process.execPath, args);
+            const file = String(await once(command.stdout, "data")).trim();
+            try {
+                assert.equal(fs.readFileSync(file, "utf8"), "secret");
+                assert.equal(fs.statSync(file).mode & 0o077, 0);
+                assert.equal(fs.statSync(file).nlink, hasProc ? 0 : 1);
+            } finally {
+                command.kill("SIGKILL");
+            }
+            await waitFor("the file to be gone", () => !fs.existsSync(file));
+        });
+    }
+});
