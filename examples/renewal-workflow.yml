@@ -1,5 +1,6 @@
 # A GitHub Actions workflow that runs `pulumi up` monthly, because nothing else renews the certificates of `tls: generated`.
 # Copy it to .github/workflows/ and set the stack, its backend and the kubeconfig.
+# If the project is not at the repository's root, set working-directory.
 # Like any `pulumi up`, it deploys everything on the branch. If the rollout fails, the job fails and GitHub notifies you.
 name: pulumi up, monthly
 on:
@@ -11,6 +12,9 @@ jobs:
   up:
     runs-on: ubuntu-latest
     timeout-minutes: 60
+    defaults:
+      run:
+        working-directory: .
     env:
       PULUMI_STACK: production
       PULUMI_BACKEND_URL: ${{ secrets.PULUMI_BACKEND_URL }}
@@ -19,7 +23,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version-file: .node-version
+          node-version: 24
       - uses: pulumi/actions@v6 # without a command, this only installs the CLI
       - run: npm ci
       - run: install -m 600 -D /dev/stdin ~/.kube/config <<<"$KUBECONFIG_CONTENT"

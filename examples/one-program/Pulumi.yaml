@@ -1,6 +1,3 @@
 name: one-program
 description: An etcd cluster whose namespace, backup credentials and provider come from the same program.
-runtime:
-  name: nodejs
-  options:
-    tsconfig: ../../tsconfig.pulumi.json
+runtime: nodejs

@@ -1,8 +1,7 @@
 // Creates a namespace, the Secret of a backup store and an etcd cluster that uses both, with an explicit provider.
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-
-import { EtcdCluster } from "../../components";
+import { EtcdCluster } from "etcd-cluster";
 
 const config = new pulumi.Config();
 

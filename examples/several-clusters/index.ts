@@ -1,7 +1,6 @@
 // Two clusters in one program. They can share a namespace because `name` prefixes each cluster's objects.
 import * as pulumi from "@pulumi/pulumi";
-
-import { EtcdCluster } from "../../components";
+import { EtcdCluster } from "etcd-cluster";
 
 const config = new pulumi.Config();
 const namespace = config.get("namespace");

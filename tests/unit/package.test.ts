@@ -55,14 +55,16 @@ describe("the packages", () => {
             assert.equal(version, root.version, name);
             Object.entries(dependencies).forEach(([each, pin]) => assert.equal(pin, tested[each], `${name}: ${each}`));
         }
-        const example = manifest("examples/typescript").dependencies["etcd-cluster"];
-        assert.equal(path.basename(example!), `etcd-cluster-${root.version}.tgz`);
+        for (const example of ["typescript", "one-program", "several-clusters", "eks"]) {
+            const source = manifest(`examples/${example}`).dependencies["etcd-cluster"];
+            assert.equal(path.basename(source!), `etcd-cluster-${root.version}.tgz`);
+        }
     });
 
     describe("the npm package", () => {
         it("declares every package that the command, the component and the policy pack import", () => {
             const declared = { ...root.dependencies, ...root.peerDependencies };
-            assert.deepEqual(missingFrom(declared, importsOf("archiver", "cli", "components", "stacks/policy")), []);
+            assert.deepEqual(missingFrom(declared, importsOf("archiver", "cli", "components", "stacks")), []);
         });
 
         it("takes Pulumi's SDKs from the user's project, from the tested version on", () => {

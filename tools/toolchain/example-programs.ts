@@ -33,6 +33,8 @@ export async function examplePrograms(): Promise<string> {
     await step("preparing examples/typescript", async () => {
         npmPackage(path.join(directory, "dist"));
         await must(["npm", "install", "--no-audit", "--no-fund", "--silent"], { cwd: at("typescript") });
+        // It has the same dependencies.
+        fs.symlinkSync(at("typescript/node_modules"), at("several-clusters/node_modules"));
     });
     await step("preparing examples/python", async () => {
         await must(["python3", "-m", "venv", "venv"], { cwd: at("python") });
