@@ -26,6 +26,7 @@ jobs:
           - { node: 24, command: "npm run test:all -- --file tests/scripts/,tests/archive/ --shard 1/2" }
           - { node: 24, command: "npm run test:all -- --file tests/scripts/,tests/archive/ --shard 2/2" }
           - { node: 24, command: npm run test:all -- --file examples/installation }
+          - { node: 24, command: npm run test:all -- --file e2e/project/ }
     steps:
       - uses: actions/checkout@v5
         with:
@@ -41,6 +42,22 @@ jobs:
           cache: false
       # The built-in cluster needs root, and with CI=true a skipped tier fails.
       - run: sudo env "PATH=$PATH" CI=true ${{ matrix.command }}
+
+  eks-example:
+    # The AWS SDKs are too large for npm test.
+    name: Type check of examples/eks
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version-file: .node-version
+      - run: npm ci && npm run package
+      - run: npm install && npx tsc
+        working-directory: examples/eks
 
   kind:
     name: Without root, on Kubernetes ${{ matrix.kubernetes }}

@@ -36,6 +36,7 @@ export const PLAN: Plan = {
         tiers.upgrade,
         tiers.availability,
         tiers.migration,
+        tiers.project,
     ],
     apart: [tiers.cancel, tiers.commands, tiers.performance, ...(needsKind ? [] : [check])],
 };

@@ -15,7 +15,7 @@ import { programsUnavailable, systemTools } from "../toolchain/packages";
 import { patroniEnvironment } from "../toolchain/patroni";
 import { ADOPTED_ETCD, CHART_ETCDS, OTHER_ETCDS } from "../toolchain/pins";
 import { chartEtcd, otherEtcd } from "../toolchain/recipes";
-import { userProjects } from "../toolchain/user-projects";
+import { initializedProject, userProjects } from "../toolchain/user-projects";
 import { installing, withTools } from "./environment";
 import { mocha, testsOf } from "./mocha";
 import { readResultKey } from "./results/key";
@@ -203,7 +203,7 @@ interface ClusterOptions {
     /** Programs of the toolchain, besides KUBERNETES. */
     tools?: string[];
     /** Fetches whatever else the tests need. They cannot do that themselves: the cluster's network has no way out. */
-    extras?(request: Request): Promise<Extras>;
+    extras?(request: Request, work: string): Promise<Extras>;
     /** mocha's timeout for one test; 0 for none. */
     timeoutSeconds?: number;
 }
@@ -221,7 +221,7 @@ function onCluster(name: string, { nodes, tools = [], extras, timeoutSeconds = 1
     const needed = [...new Set([...KUBERNETES, ...tools])];
     const start = async (local: TestCluster, request: Request): Promise<Prepared> => {
         const { programs, env } = await installing(async () => {
-            const more = await extras?.(request);
+            const more = await extras?.(request, await local.workDirectory());
             const common = { ...(await clusterTools()), ...(await resolveTools(needed)) };
             return { programs: { ...common, ...more?.programs }, env: more?.env };
         });
@@ -279,6 +279,13 @@ export const examples = onOneNode("examples", ["pulumi-yaml"], async () => ({
     env: { TEST_EXAMPLES: await examplePrograms(), TEST_USER_PROJECTS: await userProjects() },
 }));
 
+/** A user's own Pulumi project. */
+export const project = onCluster("project", {
+    nodes: 1,
+    tools: [...MIGRATION, "pulumi-yaml"],
+    extras: async (_, work) => ({ env: { TEST_INITIALIZED: await initializedProject(work) } }),
+});
+
 export const clients = onOneNode("clients", [], async () => {
     await patroniEnvironment();
     return { env: { TEST_CLIENTS: await clientPrograms() } };
@@ -299,7 +306,9 @@ export const performance = onCluster("performance", {
 
 /** A benchmark of tests/bench/cluster. */
 export function clusterBenchmark(name: string, env: NodeJS.ProcessEnv): Tier {
-    const extras = async (): Promise<Extras> => ({ env });
+    const extras = async (_: Request, work: string): Promise<Extras> => ({
+        env: name === "commands" ? { ...env, TEST_INITIALIZED: await initializedProject(work) } : env,
+    });
     return {
         ...onCluster("bench", { nodes: 3, tools: ["benchmark"], extras, timeoutSeconds: 0 }),
         files: () => [testFile(`bench/cluster/${name}`)],

@@ -34,6 +34,21 @@ export async function userProjects(): Promise<string> {
     return directory;
 }
 
+/**
+ * Returns a directory with the installed project `tarball` of `etcd-cluster init`, and with the checkout as the git repository
+ * `repository`. Afterwards, npm's cache lets a test install such projects offline.
+ */
+export async function initializedProject(work: string): Promise<string> {
+    const directory = path.join(work, "initialized");
+    const project = path.join(directory, "tarball");
+    await step("installing a project of etcd-cluster init", async () => {
+        await must([process.execPath, path.join(CHECKOUT, "cli/bin/etcd-cluster"), "init", project]);
+        await must(["npm", "install", "--no-audit", "--no-fund"], { cwd: project });
+        await commitCheckout(path.join(directory, "repository"));
+    });
+    return directory;
+}
+
 /** Commits the checkout's files to a new repository, so that uncommitted changes are tested too. Returns its URL. */
 async function commitCheckout(repository: string): Promise<string> {
     for (const file of sourceFiles(CHECKOUT, ".")) {

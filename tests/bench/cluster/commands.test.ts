@@ -1,34 +1,31 @@
 // `npm run bench:commands` times the everyday Pulumi commands beside plain-program/, for docs/performance.md. It asserts no figure.
-import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
 import { resolve } from "../../../components/etcd-cluster/validation/options";
-import { CHECKOUT } from "../../../tools/support/paths";
+import { exits } from "../../support/e2e/cli";
 import { EtcdView } from "../../support/e2e/etcd";
 import { kubectl } from "../../support/e2e/kubectl";
-import { EtcdStack } from "../../support/e2e/stack";
+import { createOwnStack } from "../../support/e2e/own-project";
+import type { EtcdStack } from "../../support/e2e/stack";
 import { watchGap } from "../../support/e2e/write-gap";
 import { waitFor } from "../../support/shell/wait";
 import { besideEtcd } from "../performance/figures";
 import { Figures, type Side } from "../performance/report";
 
 const ROUNDS = Number(process.env.BENCH_ROUNDS ?? 1);
-const PREVIEWS = 3;
+const PREVIEWS = 9;
 const VARIANTS = ["", ", with `stableAddresses`"];
 
-/** Writes the baseline's project, which shares the checkout's packages and compiler settings, and returns its directory. */
-function plainProject(): string {
-    const directory = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "plain-"));
-    fs.symlinkSync(path.join(CHECKOUT, "node_modules"), path.join(directory, "node_modules"));
-    fs.copyFileSync(path.join(__dirname, "plain-program/index.ts"), path.join(directory, "index.ts"));
-    for (const file of ["tsconfig.json", "tsconfig.pulumi.json"]) {
-        fs.copyFileSync(path.join(CHECKOUT, file), path.join(directory, file));
+/** Both sides run in a project of `etcd-cluster init`, so they have the same packages and compiler settings. */
+async function createStack(side: Side, settings: object = {}): Promise<EtcdStack> {
+    const stack = await createOwnStack();
+    await stack.configureAll({ "kubernetes:context": "local", namespace: stack.namespace, ...settings });
+    if (side === "plain") {
+        fs.copyFileSync(path.join(__dirname, "plain-program/index.ts"), path.join(stack.project!, "index.ts"));
+        await stack.configure({ image: String(resolve({}).images.etcd) });
     }
-    fs.writeFileSync(path.join(directory, "package.json"), "{}");
-    const runtime = { name: "nodejs", options: { tsconfig: "tsconfig.pulumi.json" } };
-    fs.writeFileSync(path.join(directory, "Pulumi.yaml"), JSON.stringify({ name: "etcd", runtime }));
-    return directory;
+    return stack;
 }
 
 /** Without scripts, the user adds one member at a time. etcd refuses that until all members have been connected for a while. */
@@ -68,49 +65,56 @@ describe("the everyday commands", () => {
             variants.forEach((each) => figures.note(what + each, "s", side, (performance.now() - begun) / 1000));
         };
         await timed("first `pulumi up`", () => stack.upped());
-        for (let run = 0; run < PREVIEWS; run++) {
-            await timed("`pulumi preview` without changes", async () => {
-                const { ok, text } = await stack.preview("--expect-no-changes");
-                assert.ok(ok, text);
-            });
-        }
         await stack.configure({ autoCompaction: "2h" });
         await timed("rolling change of three members", () => stack.upped());
         await timed("scaling from 3 to 5", () => scale(stack));
     }
 
-    // Empty flags undo the tests' cheap password hashing.
-    const ours = (variant: string) => () =>
-        EtcdStack.with({ etcdFlags: {}, stableAddresses: String(variant !== "") }, async (stack) => {
-            await measure("ours", [variant], stack, scaleOurs);
-            await stack.configure({ replicas: 3 });
-            await stack.upped();
-            for (const share of await Promise.all([0, 1, 2].map((ordinal) => besideEtcd(stack, ordinal, 120)))) {
-                figures.note("idle CPU use of a member, excluding etcd", "%", "ours", share);
+    const ours = (variant: string) => async () => {
+        const stack = await createStack("ours", { stableAddresses: variant !== "" });
+        await measure("ours", [variant], stack, scaleOurs);
+        await stack.configure({ replicas: 3 });
+        await stack.upped();
+        for (const share of await Promise.all([0, 1, 2].map((ordinal) => besideEtcd(stack, ordinal, 120)))) {
+            figures.note("idle CPU use of a member, excluding etcd", "%", "ours", share);
+        }
+        await stack.configure({ autoCompaction: "3h" });
+        figures.note(
+            `write gap in a rolling change${variant}`,
+            "s",
+            "ours",
+            await gapDuring(stack, () => stack.upped()),
+        );
+        const gap = await gapDuring(stack, async (view) => {
+            await stack.kubectl("delete", "pod", "--selector=app=etcd");
+            await view.settled(3);
+        });
+        figures.note(`write gap when all pods are deleted${variant}`, "s", "ours", gap);
+        await kubectl("delete", "namespace", stack.namespace);
+    };
+
+    const plain = async () => {
+        const stack = await createStack("plain");
+        await measure("plain", VARIANTS, stack, scalePlain);
+        await kubectl("delete", "namespace", stack.namespace);
+    };
+
+    // The sides take turns, so that the machine's noise reaches both.
+    it("are measured for a preview", async () => {
+        const stacks = { plain: await createStack("plain"), ours: await createStack("ours") };
+        await stacks.plain.upped();
+        await stacks.ours.upped();
+        for (let run = 0; run < PREVIEWS; run++) {
+            for (const side of ["plain", "ours"] as const) {
+                const begun = performance.now();
+                await exits(0, stacks[side], "pulumi preview --expect-no-changes");
+                figures.note("`pulumi preview` without changes", "s", side, (performance.now() - begun) / 1000);
             }
-            await stack.configure({ autoCompaction: "3h" });
-            figures.note(
-                `write gap in a rolling change${variant}`,
-                "s",
-                "ours",
-                await gapDuring(stack, () => stack.upped()),
-            );
-            const gap = await gapDuring(stack, async (view) => {
-                await stack.kubectl("delete", "pod", "--selector=app=etcd");
-                await view.settled(3);
-            });
-            figures.note(`write gap when all pods are deleted${variant}`, "s", "ours", gap);
-            await kubectl("delete", "namespace", stack.namespace);
-        });
+        }
+        await kubectl("delete", "namespace", stacks.plain.namespace, stacks.ours.namespace);
+    });
 
-    const plain = () =>
-        EtcdStack.with({ image: String(resolve({}).images.etcd) }, async (stack) => {
-            stack.programIs(plainProject());
-            await measure("plain", VARIANTS, stack, scalePlain);
-            await kubectl("delete", "namespace", stack.namespace);
-        });
-
-    it("are measured", async () => {
+    it("are measured for updates", async () => {
         const sides = [plain, ...VARIANTS.map(ours)];
         for (let round = 0; round < ROUNDS; round++, sides.reverse()) {
             for (const side of sides) {

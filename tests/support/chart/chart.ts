@@ -33,6 +33,7 @@ export class Chart {
     constructor(
         private readonly options: Options,
         private readonly settings: Settings = {},
+        private readonly createStack = EtcdStack.create,
     ) {}
 
     get namespace(): string {
@@ -49,7 +50,7 @@ export class Chart {
 
     async create(changes: Partial<Options> = {}): Promise<void> {
         Object.assign(this.options, changes);
-        this.stack = await EtcdStack.create(this.settings);
+        this.stack = await this.createStack(this.settings);
         await kubectl("create", "namespace", this.namespace);
         const deployer = `--serviceaccount=${this.stack.namespace}:deployer`;
         await this.kubectl("create", "rolebinding", "deployer", "--clusterrole=admin", deployer);

@@ -12,11 +12,20 @@ import type { EtcdStack } from "./stack";
 
 /** Runs a command line that may start with `etcd-cluster`, `kubectl` or `pulumi`. */
 export function shell(stack: EtcdStack, line: string, input?: string): Promise<Outcome> {
-    const PATH = [CLI_BIN, stack.environment.PATH].join(path.delimiter);
+    const bin = stack.project ? path.join(stack.project, "node_modules/.bin") : CLI_BIN;
+    const PATH = [bin, stack.environment.PATH].join(path.delimiter);
     return collect(["/bin/sh", "-c", line], {
         env: { ...stack.environment, PATH, PULUMI_SKIP_CONFIRMATIONS: "true" },
+        cwd: stack.project,
         input,
     });
+}
+
+/** Returns the output of a command line that must exit with that code. It answers a confirmation. */
+export async function exits(code: number, stack: EtcdStack, line: string): Promise<string> {
+    const { status, stdout, stderr } = await shell(stack, line, `${stack.name}\n`);
+    assert.equal(status, code, `${line}\n${stderr}${stdout}`);
+    return stderr + stdout;
 }
 
 export const cli = (stack: EtcdStack, words: string, input?: string) =>

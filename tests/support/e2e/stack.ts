@@ -43,6 +43,8 @@ export class EtcdStack {
     private program = PROGRAM;
     /** Whether `upped` previews first, as `pulumi up` does for users. Other tests save that time. */
     previews = false;
+    /** The user's own project, in which commands run. Undefined for the checkout. */
+    project?: string;
 
     private constructor(
         readonly namespace: string,
@@ -69,6 +71,15 @@ export class EtcdStack {
         const stack = new EtcdStack(namespace, undefined, role);
         await stack.createNamespace();
         await stack.init(settings);
+        return stack;
+    }
+
+    /** Creates only the namespace, for a stack named "test" that keeps its config in the user's own project. */
+    static async inProject(project: string): Promise<EtcdStack> {
+        const stack = new EtcdStack(`etcd-${crypto.randomBytes(4).toString("hex")}`);
+        await stack.createNamespace();
+        stack.program = stack.project = project;
+        delete stack.env.PULUMI_OPTION_CONFIG_FILE;
         return stack;
     }
 

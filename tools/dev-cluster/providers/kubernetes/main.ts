@@ -43,6 +43,14 @@ function otherCluster(before: Settings, after: Settings): string[] {
     return known && !isDeepStrictEqual(entries[0], entries[1]) ? ["kubeconfig", "context", "cluster"] : [];
 }
 
+const TEXT = { type: "string" };
+
+/** Only enough for a YAML program to declare an explicit provider. */
+const SCHEMA = {
+    name: "kubernetes",
+    provider: { inputProperties: { kubeconfig: TEXT, context: TEXT, cluster: TEXT } },
+};
+
 serveProvider((log) => {
     const stop = new AbortController();
     let cluster: Cluster | undefined;
@@ -55,6 +63,7 @@ serveProvider((log) => {
     const context = (): Context => ({ cluster: configured(), log, cancelled: stop.signal });
     const provider: Provider = {
         version: "4.34.2",
+        schema: SCHEMA,
         checkConfig: (news) => ({ inputs: news, failures: configFailures(news) }),
         diffConfig,
         configure: async (config) => {

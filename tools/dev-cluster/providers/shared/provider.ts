@@ -53,6 +53,7 @@ export interface ReadResult {
 
 export interface Provider {
     readonly version: string;
+    readonly schema?: object;
     checkConfig(news: Properties): Checked;
     /** Reports which changed provider settings force every resource to be replaced. */
     diffConfig(olds: Properties, news: Properties): Difference;

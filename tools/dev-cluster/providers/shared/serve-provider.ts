@@ -70,7 +70,10 @@ function methods(provider: Provider, attach: (address: string) => void): grpc.Un
             return info;
         }),
         getSchema: unary(() => {
-            throw new Error("this stand-in plugin has no schema: use the official one for that");
+            if (!provider.schema) {
+                throw new Error("this stand-in plugin has no schema: use the official one for that");
+            }
+            return new proto.GetSchemaResponse().setSchema(JSON.stringify(provider.schema));
         }),
         checkConfig: unary((r: proto.CheckRequest) => checkResponse(provider.checkConfig(decode(r.getNews())))),
         diffConfig: unary((r: proto.DiffRequest) =>
