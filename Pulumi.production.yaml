@@ -1,5 +1,5 @@
 # Example settings for production; see docs/production.md. Pulumi reads this file only for a stack named "production".
-# To check a stack against the production rules: pulumi preview --policy-pack stacks/policy
+# To check a stack against the production rules, see docs/production.md, 'Policy pack'.
 config:
   # Three members tolerate one failure. Five tolerate two, but every write then waits for three members.
   etcd:replicas: 3

@@ -22,6 +22,7 @@ const RUNBOOKS = [
     "monitoring",
     "migration",
     "production",
+    "project",
     "config-procedures",
     "tutorial",
 ].map((page) => `docs/${page}.md`);
