@@ -105,8 +105,8 @@ export async function locateConfigured(stack: Stack, state: State): Promise<Loca
     const { name, namespace, provider, hasDefaultProvider, args, ...layout } = JSON.parse(text) as Description;
     if (name === undefined || namespace === undefined || provider === undefined) {
         throw new Refusal(
-            "the preview does not know the namespace or the provider's settings yet. First create the resources that they come from, whose URNs pulumi preview --show-urns lists.",
-            `pulumi up --stack ${quoted(stack.name!)} --target URN`,
+            "the preview does not know the namespace or the provider's settings yet. First create the resources that they come from, with the call of etcdStack commented out.",
+            `pulumi up --stack ${quoted(stack.name!)}`,
         );
     }
     return {

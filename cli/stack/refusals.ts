@@ -21,7 +21,7 @@ const listOf = (resources: Resource[]): string => resources.map(({ urn }) => `\n
 
 /** A procedure's update runs the whole program without a question. Only a resource that uses the cluster may be replaced by it. */
 export async function refuseOtherDeletions(stack: Stack): Promise<void> {
-    const { others, dependents } = await stack.state();
+    const { configured, others, dependents } = await stack.state();
     if (others.length === 0) {
         return;
     }
@@ -39,12 +39,18 @@ export async function refuseOtherDeletions(stack: Stack): Promise<void> {
                 urn === each.urn && (op === "delete" || (op.includes("replace") && !dependents.includes(each))),
         ),
     );
-    if (deleted.length > 0) {
-        throw new Refusal(
-            `the update would also delete or replace these resources of your program:${listOf(deleted)}\nRevert that change, or apply it first.`,
-            updateOf(stack, deleted),
-        );
+    if (deleted.length === 0) {
+        return;
     }
+    const problem = `the update would also delete or replace these resources of your program:${listOf(deleted)}`;
+    if (configured) {
+        throw new Refusal(`${problem}\nRevert that change until this procedure has finished.`);
+    }
+    // With --target, Pulumi would give the component's uncreated resources no outputs, and the program would fail.
+    throw new Refusal(
+        `${problem}\nRevert that change. Or apply it first, with the call of etcdStack commented out.`,
+        updateOf(stack, []),
+    );
 }
 
 /** Pulumi destroys the component only together with the resources that use it. */

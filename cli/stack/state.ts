@@ -1,5 +1,5 @@
 /** Finds the etcd clusters in a stack's state, and tells their resources from the program's others. */
-import { COMPONENT_TYPE, namesOf, OWN_TARGETS } from "../../components/etcd-cluster/names";
+import { COMPONENT_TYPE, namesOf, OWN_URNS } from "../../components/etcd-cluster/names";
 import { PIN_TYPE, RESOURCE_NAME, type ConfigLayout } from "../../stacks/records";
 import { quoted } from "../support/output";
 
@@ -122,10 +122,26 @@ export class State {
         return this.others.filter(({ urn }) => used.has(urn));
     }
 
-    /** The options that limit a printed command to this component: the short pattern, unless that matches more. */
-    printedTargets(component = this.configured): string {
+    /**
+     * The options that limit a printed command to this component. It prefers patterns, which are short and also match a child that
+     * must be created again, unless they match another resource.
+     */
+    printedTargets(component = this.configured!): string {
         const own = this.own(component);
-        const isExact = this.resources.every((each) => own.includes(each) || !/etcd:[^:]*:[^:]*Cluster/.test(each.urn));
-        return isExact ? OWN_TARGETS : targetArguments(own).map(quoted).join(" ");
+        const name = nameOf(component);
+        const children = `${component.urn.slice(0, -`::${name}`.length)}$**::${name}`;
+        const roots = own.filter(({ parent }) => parent !== component.urn).map(({ urn }) => urn);
+        const isExact = (patterns: string[]): boolean =>
+            this.resources.every(
+                (each) => own.includes(each) || !patterns.some((pattern) => matches(pattern, each.urn)),
+            );
+        const targets = [[OWN_URNS], [...roots, children, `${children}-*`]].find(isExact) ?? own.map(({ urn }) => urn);
+        return targets.map((target) => `--target ${quoted(target)}`).join(" ");
     }
+}
+
+/** In Pulumi's patterns, two stars match anything, and one matches anything but a colon. */
+function matches(pattern: string, urn: string): boolean {
+    const escaped = pattern.replace(/[^\w*]/g, "\\$&");
+    return new RegExp(`^${escaped.replace(/\*\*?/g, (stars) => (stars === "*" ? "[^:]*" : ".*"))}$`).test(urn);
 }

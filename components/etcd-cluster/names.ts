@@ -226,8 +226,11 @@ export const DEFAULT_NAMESPACE = "default";
  */
 export const COMPONENT_TYPE = "etcd:index:EtcdCluster";
 
-/** Limits a Pulumi command to the components, their children and the stack's pin, so that it spares a program's other resources. */
-export const OWN_TARGETS = "--target '**etcd:*:*Cluster**'";
+/** Matches the components, their children and the stack's pin. */
+export const OWN_URNS = "**etcd:*:*Cluster**";
+
+/** Makes a Pulumi command spare a program's other resources. */
+export const OWN_TARGETS = `--target '${OWN_URNS}'`;
 
 /** The command that recreates deleted objects, and reverts changes by kubectl. */
 export const REFRESHING_UPDATE = `pulumi up --refresh ${OWN_TARGETS}`;

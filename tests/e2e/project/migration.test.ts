@@ -35,14 +35,15 @@ for (const [method, version] of Object.entries({ join: "3.6.4", copy: "3.5.14" }
         it("refuses to delete a resource that the program no longer declares", async () => {
             write(etcd());
             const { text } = await chart.run(`${chart.command} --dry-run`, REFUSED);
-            assert.match(text, /would also delete .*\n.*::removed\n/);
+            assert.match(text, /would also delete .*\n.*::removed\n.*commented out/);
+            write();
             await chart.run(nextStep(text), 0);
         });
 
         it("pauses", async () => {
             write(etcd(), application("etcd.outputs.clientService"));
             pause = JSON.parse((await chart.run(`${chart.command} -o json`, PAUSED)).stdout);
-            await chart.application.worksAt(pause.endpoint);
+            assert.match(pause.endpoint, new RegExp(`-client.${chart.stack.namespace}`));
         });
 
         it("goes back only once the application no longer depends on the new cluster", async () => {

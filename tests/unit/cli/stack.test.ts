@@ -33,10 +33,17 @@ describe("a stack's state", () => {
 
     it("gives exact targets if the pattern would match a second cluster", () => {
         assert.equal(stateOf(eks, component, child).printedTargets(), OWN_TARGETS);
-        assert.equal(
-            stateOf(component, child, resource(COMPONENT_TYPE, "etcd-2")).printedTargets(),
-            `--target ${component.urn} --target '${child.urn}'`,
-        );
+        const beside = (name: string) => {
+            const second = resource(COMPONENT_TYPE, name);
+            return stateOf(
+                component,
+                child,
+                second,
+                resource(child.type, name, { parent: second.urn }),
+            ).printedTargets();
+        };
+        assert.match(beside("orders"), /EtcdCluster\$\*\*::etcd-\*'$/);
+        assert.equal(beside("etcd-2"), `--target ${component.urn} --target '${child.urn}'`);
     });
 });
 
