@@ -21,6 +21,7 @@ import { selectorOf } from "../names";
 import { quoted } from "../util/quoted";
 import type { ProviderSettings } from "./provider-settings";
 import { proxyFor } from "./proxy";
+import { loadClientLibrary } from "./client-library";
 
 export interface ApiServer {
     core: CoreV1Api;
@@ -39,13 +40,13 @@ const TIMEOUT_MS = 15_000;
 /** Resolves to undefined if the API server is not to be asked. */
 export type Connect = () => Promise<ApiServer | undefined>;
 
-/** Rejects if the settings select no cluster. The client library takes a second to load, so it is imported on demand. */
+/** Rejects if the settings select no cluster. */
 export async function apiServerOf(
     { kubeconfig = process.env.KUBECONFIG, context, cluster }: ProviderSettings,
     timeoutMs = TIMEOUT_MS,
 ): Promise<ApiServer> {
     const { AppsV1Api, AuthorizationV1Api, BatchV1Api, CoreV1Api, KubeConfig, KubernetesObjectApi } =
-        await import("@kubernetes/client-node");
+        await loadClientLibrary();
     if (cluster !== undefined) {
         throw new Error("kubernetes:cluster is set, which only the provider supports");
     }

@@ -5,6 +5,7 @@
 import { createHash } from "crypto";
 
 import { rejectionOf, tryRequest, type ApiServer } from "./api-server";
+import { loadClientLibrary } from "./client-library";
 
 const CREATING = "creating.etcd-cluster/";
 const INTERRUPTED = "interrupted.etcd-cluster/";
@@ -86,7 +87,7 @@ export class Journal {
     /** A failed write does not stop the update. The provider would take over the fields of a manager named like kubectl. */
     private async write(key: string, value: string | null): Promise<void> {
         this.entries[key] = value;
-        const { PatchStrategy, setHeaderOptions } = await import("@kubernetes/client-node");
+        const { PatchStrategy, setHeaderOptions } = await loadClientLibrary();
         const body = { metadata: { annotations: { [key]: value } } };
         await tryRequest(
             this.api.core.patchNamespacedConfigMap(

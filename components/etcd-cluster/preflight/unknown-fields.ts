@@ -11,6 +11,7 @@ import type { Context } from "../shared/context";
 import { redacted } from "../util/redact";
 import { awaitValue, isUnresolved } from "../util/unresolved";
 import { rejectionOf, type ApiServer, type Connect } from "./api-server";
+import { loadClientLibrary } from "./client-library";
 
 const KEYS = ["pod", "memberAffinity", "jobAffinity"] as const;
 
@@ -54,7 +55,7 @@ async function fetchUnknownFields({ batch }: ApiServer, namespace: string, spec:
 
 /** Replaces a request's body, because the client library's serializer drops the fields that it does not know. */
 async function verbatimBody(body: object): Promise<ObservableMiddleware> {
-    const { Observable } = await import("@kubernetes/client-node");
+    const { Observable } = await loadClientLibrary();
     return {
         pre: (request) => {
             request.setBody(JSON.stringify(body));

@@ -7,6 +7,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { CHECKOUT } from "../../support/paths";
+import { bundleClientLibrary } from "./client-bundle";
 
 const SCRIPTS = "components/etcd-cluster/scripts";
 const POLICY_MANIFESTS = ["stacks/policy/PulumiPolicy.yaml", "stacks/policy/package.json"];
@@ -20,6 +21,7 @@ export function compile(output: string): void {
     const tsc = [require.resolve("typescript/bin/tsc"), "--project", project, "--outDir", output];
     // tsc reports errors on standard output, which callers read for the tarball's name.
     execFileSync(process.execPath, tsc, { stdio: ["ignore", 2, 2] });
+    bundleClientLibrary(output);
     fs.cpSync(path.join(CHECKOUT, SCRIPTS), path.join(output, SCRIPTS), { recursive: true });
     for (const file of POLICY_MANIFESTS) {
         const text = fs.readFileSync(path.join(CHECKOUT, file), "utf8");
