@@ -25,6 +25,7 @@ import {
     type View,
 } from "../cluster/view";
 import { describeRequest, findPendingRequest } from "../recovery/request";
+import { readPendingChange } from "../cluster/pending-change";
 import { EXIT } from "../support/errors";
 import { formatAge, print, printable, formatSize, table, type OutputOptions } from "../support/output";
 
@@ -96,12 +97,13 @@ export async function status(cluster: Cluster, options: OutputOptions & { watch?
 
 async function readStatus(cluster: Cluster): Promise<Status> {
     const view = await readView(cluster, true);
-    return buildStatus({ ...view, archive: await readArchive(view) });
+    // The StatefulSet also counts pods whose revision differs only by an annotation, for which no rollout restarts them.
+    const pendingChange = await readPendingChange(view);
+    return buildStatus({ ...view, pendingChange, archive: await readArchive(view) });
 }
 
 export function buildStatus(view: View, now = new Date()): Status {
     const { names } = view.cluster;
-    const { replicas = 0, updatedReplicas = 0 } = view.statefulSet?.status ?? {};
     const results = findObject(view, "ConfigMap", names.backup);
     const ready = view.members.filter(({ isReady }) => isReady).length;
     const request = findPendingRequest(view);
@@ -113,7 +115,7 @@ export function buildStatus(view: View, now = new Date()): Status {
         alarms: describeAlarms(view, now),
         request: request && describeRequest(request),
         problem: byQuorum(view, { serving: problem, down: problem, unknown: cannotSee(view) }),
-        pods: { wanted: desiredReplicas(view), ready, outdated: replicas - updatedReplicas },
+        pods: { wanted: desiredReplicas(view), ready, outdated: view.pendingChange?.members.length ?? 0 },
         rollout: rolloutState(view),
         quota: quotaBytes(view),
         certificate: expiry?.certificate,
