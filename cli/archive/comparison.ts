@@ -25,7 +25,7 @@ export async function* readDifferences(
     }
 }
 
-/** What undoes the writes of an earlier run below `prefix`. Each applies only to a key that still has the value that was written. */
+/** Yields the reverse of an earlier run's writes below `prefix`. Each applies only to a key that still has the written value. */
 export async function* readUndoFile(file: string, prefix: string): AsyncGenerator<Difference> {
     const start = Buffer.from(prefix);
     const wasWritten = ({ key, hasLease }: Difference) =>
@@ -42,7 +42,7 @@ function parse(line: string, file: string): Difference {
             return difference;
         }
     } catch {
-        // The message below says it.
+        // Invalid JSON gets the error below.
     }
     throw new UsageError(`${file} is not a file that restore --prefix has saved.`);
 }

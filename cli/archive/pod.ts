@@ -86,13 +86,13 @@ export const listWindows = (view: Objects): Promise<ListedWindow[]> => all(query
 export const recordedClusterId = ({ state }: View): string =>
     /^[0-9a-f]+$/.test(state?.formed ?? "") ? state!.formed! : "none";
 
-/** `10m`, `-10m`, `10 minutes ago` or `an hour ago`, in the form that the archiver resolves on its own clock. */
+/** Converts `10m`, `-10m`, `10 minutes ago` or `an hour ago` into a selector that the archiver resolves on its own clock. */
 export function relativeSelector(text: string): string | undefined {
     const duration = text.replace(/^(now ?)?- ?| +ago$/i, "").replace(/^an? /i, "1 ");
     return millisecondsIn(duration) > 0 ? `-${millisecondsIn(duration)}` : /^now$/i.test(text) ? "latest" : undefined;
 }
 
-/** Takes a time before now, or what `recoverSnapshot` takes, with or without `archive:`. */
+/** Resolves a time before now, or a value of `recoverSnapshot` with or without `archive:`, to a point in the archive. */
 export async function resolvePoint(view: View, target: string): Promise<ListedPoint> {
     const text = target.trim().replace(/^archive:/, "");
     const selector = pointSelector(text) ?? relativeSelector(text);

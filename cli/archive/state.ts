@@ -14,7 +14,7 @@ const FIRST_VERIFICATION_SECONDS = 1800;
 /** The archiver's status, or why it has none. */
 export type ArchiveState = ArchiveStatus | { silence: string };
 
-/** Undefined without continuous backups. */
+/** Fetches the archiver's status. Undefined without continuous backups. */
 export async function readArchive(view: View): Promise<ArchiveState | undefined> {
     const pod = findArchiver(view);
     if (!pod) {
@@ -90,7 +90,7 @@ export function archiveFinding({ cluster, archive }: View, now: Date): Finding |
         : undefined;
 }
 
-/** Between two rows of one cluster ID, there is a gap. */
+/** Lists the recovery windows. Two rows of one cluster ID have a gap between them. */
 export const windowTable = (windows: ListedWindow[]): string =>
     table([
         ["FROM", "TO", "REVISIONS", "CLUSTER-ID", "NAME OF THE LAST POINT", "STARTED WHEN"],

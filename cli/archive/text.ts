@@ -1,4 +1,4 @@
-/** Keys and values between base64, in which the archiver passes them, and the terminal. */
+/** Converts keys and values between the archiver's base64 and text for the terminal. */
 
 export const base64 = (text: string): string => Buffer.from(text).toString("base64");
 

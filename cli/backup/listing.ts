@@ -27,7 +27,7 @@ export async function readListing(cluster: Cluster, bases: "all" | "newest" = "a
     const template = await readTemplate(kubectl, cluster.names.backupList);
     const container = template.template?.spec?.containers?.find(({ name }) => name === CONTAINER);
     container?.env?.push({ name: "BASES", value: bases });
-    // With the template's name as its prefix, it could exceed the 63 characters of a label.
+    // With the template's name as its prefix, the Job's name could exceed the 63 characters of a label.
     const name = `${cluster.name}-list-${Date.now().toString(36)}`;
     const interrupted = new AbortController();
     const interrupt = () => interrupted.abort();
@@ -47,7 +47,7 @@ export async function readListing(cluster: Cluster, bases: "all" | "newest" = "a
     }
 }
 
-/** The pod template of the suspended Job `name`. A stack that was last updated by an earlier version has a PodTemplate instead. */
+/** The pod template of the suspended Job `name`. A stack that an earlier version last updated has a PodTemplate instead. */
 async function readTemplate(kubectl: Kubectl, name: string): Promise<V1PodTemplate> {
     const read = (kind: string) => kubectl("get", kind, name, "--ignore-not-found", "--output", "json");
     const job = await succeeding(read("job"), `read Job ${name}`);

@@ -1,4 +1,4 @@
-/** Judges the scheduled backups by their result: the age of the newest verified one. */
+/** Checks the scheduled backups by their result: the age of the newest verified one. */
 import type { CoreV1Event, V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
 
 import { nextRunOf } from "../../components/etcd-cluster/config/cron";
@@ -28,7 +28,7 @@ export function overdueFinding(view: View, warnings: CoreV1Event[], now: Date): 
     }
     const runs = runsSince(view, since);
     const unfinished = runs.find((job) => !jobEndCondition(job));
-    // A run that is being made up is no excuse if an earlier one has ended without a backup.
+    // A run in progress excuses the delay only if no earlier run has ended without a backup.
     if (!suspend && failure === undefined && unfinished && unfinished === runs[0] && isOnTime(view, unfinished, now)) {
         return undefined;
     }
@@ -45,7 +45,7 @@ export function overdueFinding(view: View, warnings: CoreV1Event[], now: Date): 
 
 const createdAt = ({ metadata }: V1Job): number => +new Date(metadata?.creationTimestamp ?? 0);
 
-/** The CronJob's Jobs, oldest first. Those of `backup now` belong to it too. */
+/** The backup CronJob's Jobs, oldest first. They include the Jobs of `backup now`. */
 const runsSince = ({ objects, cluster }: View, since: Date): V1Job[] =>
     (objects as V1Job[])
         .filter(({ metadata }) =>
@@ -84,7 +84,7 @@ function explain(
     }
     const isAboutRun = ({ involvedObject: { name: object = "" } }: CoreV1Event) =>
         object === name || new RegExp(`^${name}-\\d{8}`).test(object);
-    // The CronJob's controller warns of each Job of `backup now`.
+    // The CronJob's controller emits UnexpectedJob for each Job of `backup now`.
     const warning = warnings.filter((event) => isAboutRun(event) && event.reason !== "UnexpectedJob").at(-1)?.message;
     const state = job ? `Job ${job.metadata?.name} has not finished` : "No run has reported a result";
     return {

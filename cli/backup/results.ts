@@ -3,7 +3,7 @@ import { formatAge, printable, formatSize } from "../support/output";
 /** The results that backup pods record in a ConfigMap: see components/etcd-cluster/scripts/backup/lib/results.sh. */
 export type Results = Record<string, string>;
 
-/** One or two lines. `results` is undefined if backups are not enabled. `now` is in milliseconds. */
+/** Describes the last backups in one or two lines. `results` is undefined if backups are not enabled. `now` is in milliseconds. */
 export function describeResults(results: Results | undefined, now = Date.now()): string {
     if (!results) {
         return "backups: not enabled. See docs/backups.md, 'Enable backups'.";
@@ -22,7 +22,6 @@ export function describeResults(results: Results | undefined, now = Date.now()):
     ].join("\n");
 }
 
-/** For a cluster whose backups are enabled, but whose CronJob does not exist. */
 export const NOT_SCHEDULED =
     "not scheduled: the CronJob is created only after the rollout and the check of the store have succeeded. Run pulumi up to see why";
 

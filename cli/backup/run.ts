@@ -17,7 +17,7 @@ const STEPS: Record<string, string> = {
     publish: "writes the manifest, and deletes expired backups",
 };
 
-/** The Job itself may wait for a node until the next scheduled run. */
+/** How long the command follows the Job. The Job itself may wait for a node until the next scheduled run. */
 const PATIENCE_MS = 3_600_000;
 
 export async function runBackup(cluster: Cluster): Promise<{ job: string; failure?: string }> {

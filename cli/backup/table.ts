@@ -11,11 +11,11 @@ const LINE = /^backup ([^ /]+)\/([0-9a-f]+)\/([^ ]+)(?: (.*))?$/s;
 const UNKNOWN = "unknown";
 const MAX_CELL_LENGTH = 100;
 
-/** All but the manifest comes from the path, by which a restore chooses too. */
+/** Every field but `manifest` comes from the backup's path, which a restore also chooses by. */
 export interface ListedBackup extends Candidate {
     time: string;
     revision: string;
-    /** Undefined if it is not a JSON object. */
+    /** Undefined if the manifest is not a JSON object. */
     manifest?: Manifest;
 }
 
@@ -34,7 +34,7 @@ export function parseBackups(log: string): ListedBackup[] {
     }));
 }
 
-/** A value has no spaces, so it cannot pose as the text after it. */
+/** Formats an untrusted value without spaces, so that it cannot pose as the text after it. */
 function word(value: unknown): string {
     if (typeof value !== "string" || value === "") {
         return UNKNOWN;
@@ -58,7 +58,7 @@ const backupRow = ({ name, manifest: { size, etcdVersion } = {} }: ListedBackup)
     `backup:${name}`,
 ];
 
-/** It is the newest backup of its cluster ID, and so the first that a person would choose. */
+/** Points out a safety backup. It is the newest of its cluster ID, so a user might choose it by mistake. */
 const describeSafetyBackup = ({ name, manifest: { reason } = {} }: ListedBackup): string =>
     typeof reason === "string" && reason.startsWith("before a rollback")
         ? `${formatTime(name)} is a safety backup: it has the data from just before a rollback.\n`

@@ -19,7 +19,7 @@ while :; do
     sleep 0.2
 done`;
 
-/** 20 values of 500 kB. */
+/** Writes 20 values of 500 kB. */
 const LOAD = `for n in $(seq 20); do
     head -c 370000 /dev/urandom | base64 | sh ${ETCDCTL} put "/data/$n" || exit
 done`;
@@ -35,7 +35,7 @@ export interface Write {
 export class Client {
     constructor(private readonly cluster: Cluster) {}
 
-    /** The pod is a copy of a member's, because that has etcdctl, the credentials and what the platform requires. */
+    /** Starts the client as a copy of a member's pod, which has etcdctl, the credentials and what the platform requires. */
     async start({ statefulSet }: View): Promise<void> {
         const { metadata, spec } = statefulSet!.spec!.template;
         // Without the selector's labels, the pod is no member.

@@ -5,7 +5,7 @@ import type { EtcdClusterArgs } from "../../components";
 import type { CheckOptions } from "../commands/check";
 import { described } from "../support/arguments";
 
-/** The settings that fit the cluster to a platform. The others would change what is checked, or reach outside the namespace. */
+/** The settings that fit the cluster to a platform. Other settings would change what is checked, or reach outside the namespace. */
 const PLATFORM_KEYS: (keyof EtcdClusterArgs)[] = [
     ...(["storageClass", "storageSize", "version", "resources", "helperResources"] as const),
     ...(["image", "toolboxImage", "kubectlImage", "imageRegistry", "imagePullPolicy"] as const),

@@ -18,7 +18,7 @@ import type { ThrowawayStack } from "./stack";
 export interface Measured {
     /** The writes that etcd acknowledged during the step. */
     writes?: number;
-    /** The longest time between two of them, in seconds. */
+    /** The longest time between two acknowledged writes, in seconds. */
     gap?: number;
 }
 
@@ -52,7 +52,7 @@ export class Journey {
         this.client = new Client(cluster);
     }
 
-    /** Keeps the evidence of a failure, which is about to be deleted with the namespace. */
+    /** Runs `doctor` and `report` after a failure, because the evidence is about to be deleted with the namespace. */
     async explain(): Promise<void> {
         if (await readView(this.cluster).catch(() => undefined)) {
             for (const words of [["doctor"], ["report", `${this.cluster.namespace}-report.json`]]) {

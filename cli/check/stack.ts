@@ -10,7 +10,7 @@ import { EtcdCluster, type EtcdClusterArgs } from "../../components";
 import type { Selection } from "../cluster/cluster";
 import { sayOnce } from "../support/output";
 
-/** These would select the user's own stack, configuration file or secrets. */
+/** These variables would select the user's own stack, configuration file or secrets. */
 const USERS_STACK = /^PULUMI_(STACK|CONFIG.*|OPTION_.*)$/;
 
 /** The provider warns about each pod of a Job that is starting. The Job itself reports any wait that lasts. */
@@ -77,7 +77,7 @@ export class ThrowawayStack {
         }
     }
 
-    /** Removes what Pulumi remembers of the stack outside the temporary directory. */
+    /** Removes Pulumi's records of the stack outside the temporary directory. */
     async forget(): Promise<void> {
         // An interrupted update may still hold the lock.
         await this.stack.workspace.removeStack(this.stack.name, { force: true }).catch(() => {});

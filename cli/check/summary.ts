@@ -19,7 +19,7 @@ export interface Summary {
 /** The client waits up to 10 s for one write, such as one to a member that is just stopping. A longer gap is an interruption. */
 const GAP_SECONDS = 15;
 
-/** A gap fails no step, because its cause may be a busy machine. Only steps that should not interrupt service measure one. */
+/** A gap is only a warning, because its cause may be a busy machine. Only steps that should not interrupt service measure one. */
 export function summarize(steps: StepResult[], versions: string): Summary {
     const passed = steps.every(({ result }) => result === "passed");
     const warnings = steps

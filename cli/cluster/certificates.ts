@@ -1,4 +1,4 @@
-/** Which certificate expires first. The pods report what they have mounted, and the program publishes what it has issued. */
+/** The certificates' expiry dates. The pods report the mounted certificates, and the Pulumi program publishes the issued ones. */
 import { CURRENT_CA, EXPIRIES, INHERITED_LIFETIME, PREVIOUS_CA } from "../../components/etcd-cluster/names";
 import { printable } from "../support/output";
 import { findObject, type View } from "./view";
@@ -45,7 +45,7 @@ export const findFirstExpiry = (view: View, now: Date): Expiry | undefined => al
 const WARNING_MS = 30 * 86_400_000;
 
 /**
- * Whether it expires soon, and its renewal is due. `pulumi up` renews with half the lifetime left, and cert-manager with a third.
+ * Whether the certificate expires soon and is due. `pulumi up` renews with half the lifetime left, and cert-manager with a third.
  * The clients' certificates last as long as the members'.
  */
 export function needsRenewal(view: View, { certificate, ends }: Expiry, now: Date): boolean {

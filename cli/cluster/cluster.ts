@@ -11,7 +11,7 @@ export interface Selection {
     namespace?: string;
     name?: string;
     stack?: string;
-    /** The provider's setting of this name. No option sets it. */
+    /** The Kubernetes provider's setting `cluster`. No command-line option sets it. */
     cluster?: string;
 }
 
@@ -24,7 +24,7 @@ export interface StackRoute {
     adapt(text: string): string;
 }
 
-/** What the kubeconfig said when the command started. All of it is absent in a pod that has none. */
+/** The kubeconfig's values when the command started. A pod without a kubeconfig has none. */
 export interface Connection {
     context?: string;
     /** The path in the server's URL, which a proxy such as Rancher has. */
@@ -70,7 +70,7 @@ export class Cluster {
         return this.route?.adapt(text) ?? text;
     }
 
-    /** Adapts the message with which `work` fails. */
+    /** Applies `adapt` to the message of an error from `work`. */
     adaptErrors<T>(work: Promise<T>): Promise<T> {
         return work.catch((error: Error) => {
             error.message = this.adapt(error.message);
@@ -87,7 +87,6 @@ export class Cluster {
         return ["kubectl", ...flags.map(quoted), words].join(" ");
     }
 
-    /** Reads one object, or returns undefined if it does not exist. */
     async get<T>(kind: string, name: string, ...flags: string[]): Promise<T | undefined> {
         const call = this.kubectl.run(["get", kind, name, "--ignore-not-found", "--output=json", ...flags]);
         const text = await succeeding(call, `read ${kind} ${name}`);
@@ -123,7 +122,7 @@ export class Cluster {
         return this.raw("create", `pods/${name}/eviction`, { ...eviction, deleteOptions: { preconditions: { uid } } });
     }
 
-    /** With --raw, some versions of kubectl drop the path of the server's URL. */
+    /** Calls the API with --raw. Some versions of kubectl then drop the path of the server's URL, so a 404 is retried with it. */
     private async raw(verb: string, object: string, body: object): Promise<Outcome> {
         const send = (prefix = "") =>
             this.kubectl.run(
@@ -140,7 +139,7 @@ export class Cluster {
         return this.kubectl.run(execArguments(pod, ["-c", script, "sh", ...args], flags), options);
     }
 
-    /** Runs etcdctl as root against that member. Throws if it fails. */
+    /** Runs etcdctl as root against the pod's own member. Throws if it fails. */
     etcdctl(pod: string, args: string[], options?: RunOptions): Promise<string> {
         const call = this.kubectl.run(execArguments(pod, [ETCDCTL, ...args]), options);
         return succeeding(call, `run etcdctl ${args[0]} in ${pod}`);
@@ -166,8 +165,8 @@ export function selectionFlags({ kubeconfig, context, cluster, namespace, name }
 }
 
 /**
- * The shell's arguments for a script that reads no input. The container runtime keeps a process running after kubectl has gone, so
- * this one ends it when kubectl's input does. The caller must keep that open.
+ * The shell's arguments for a script that reads no input. The container runtime keeps a process running after kubectl has exited, so
+ * a wrapper kills the script when kubectl's stdin closes. The caller must keep that stdin open.
  */
 export const endingWithInput = (args: string[]): string[] => ["-c", END_WITH_INPUT, "sh", "/toolbox/sh", ...args];
 

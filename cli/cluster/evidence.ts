@@ -1,12 +1,12 @@
 /**
- * What a view proves. A member that cannot be asked may be serving, so no function here answers "is it down?" with a boolean:
- * a caller gives one result for each of the three states.
+ * What a view shows about members and quorum. A member that does not answer may be serving, so no function here answers
+ * "is it down?" with a boolean: a caller gives one result for each of the three states.
  */
 import { etcdContainerStatus, type Member, type View } from "./view";
 
 export type Cases<T> = Record<"serving" | "down" | "unknown", T>;
 
-/** The case for the member's state. A pod that is Ready contradicts a report whose check has merely timed out. */
+/** Selects the case for the member's state. A Ready pod overrides a report whose quorum check has merely timed out. */
 export function byState<T>(member: Member, { serving, down, unknown }: Cases<T>): T {
     const { report, isReady } = member;
     if (!report) {
@@ -15,19 +15,19 @@ export function byState<T>(member: Member, { serving, down, unknown }: Cases<T>)
     return report.hasQuorum ? serving : isReady && report.metrics?.hasLeader !== false ? unknown : down;
 }
 
-/** Kubernetes considers it Ready, but this command could not confirm that. A pod on a dead node is not Ready. */
+/** Whether the pod is Ready, but this command could not confirm that its member serves. A pod on a dead node is not Ready. */
 export const isUnseen = (member: Member): boolean =>
     byState(member, { serving: false, down: false, unknown: member.isReady });
 
-/** The case for the cluster's state. It is down if neither a member's report nor a pod's readiness says otherwise. */
+/** Selects the case for the cluster's state. The cluster is down if no member reports a quorum and no Ready pod is unseen. */
 export function byQuorum<T>({ members }: Pick<View, "members">, { serving, down, unknown }: Cases<T>): T {
     return members.some(({ report }) => report?.hasQuorum) ? serving : members.some(isUnseen) ? unknown : down;
 }
 
-/** It is known to serve. The opposite proves nothing. */
+/** Whether the member is known to serve. False does not mean that it is down. */
 export const isHealthy = ({ isReady, report }: Member): boolean => isReady && report?.hasQuorum === true;
 
-/** Its pod or its PVC is being deleted, for example by a command that was killed halfway. */
+/** Whether the member's pod or PVC is being deleted, for example by a command that was killed halfway. */
 export const isLeaving = ({ pod, claim }: Member): boolean =>
     Boolean(pod?.metadata?.deletionTimestamp ?? claim?.metadata?.deletionTimestamp);
 
@@ -38,7 +38,7 @@ export const quorumSurvives = (view: View, { name }: Member): boolean =>
         view.members.filter((each) => each.name !== name && !isLeaving(each)),
     );
 
-/** Whether those of `some` that serve, with the serving members of a joined cluster, are a majority of the voters. */
+/** Whether the serving members in `some`, with those of a joined cluster, are a majority of the voters. */
 export function isServingQuorum({ membership, oldMembers = [] }: View, some: Member[]): boolean {
     const voters = membership?.members.filter(({ isLearner }) => !isLearner) ?? [];
     const serving = voters.filter(
@@ -62,7 +62,6 @@ export function quorumSurvivesForNow(view: View, member: Member): boolean {
     );
 }
 
-/** The sentence for a cluster whose state is unknown. */
 export function cannotSee({ members }: Pick<View, "members">): string {
     const unseen = members.filter(isUnseen);
     const why = unseen.find(({ execError }) => execError)?.execError ?? "their checks timed out";

@@ -1,4 +1,4 @@
-/** A local port that leads to a member, and to another one when that member's pod has gone. */
+/** A port-forward to a member. It reconnects to another member when the pod is gone. */
 import type { ChildProcess } from "child_process";
 import { once } from "events";
 import { setTimeout as sleep } from "timers/promises";
@@ -20,7 +20,7 @@ export class Forward {
         private readonly podPort = CLIENT_PORT,
     ) {}
 
-    /** Returns the local port once it listens. kubectl exits when a connection to its pod fails. */
+    /** Returns the local port once kubectl listens on it. kubectl exits when a connection to its pod fails. */
     start(pod: string, port?: number): Promise<number> {
         const args = ["port-forward", "--address=127.0.0.1", `pod/${pod}`, `${port ?? ""}:${this.podPort}`];
         const kubectl = (this.kubectl = this.cluster.kubectl.start(args, ["ignore", "pipe", "inherit"]));

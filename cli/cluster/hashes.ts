@@ -1,7 +1,7 @@
 /** Finds the members whose data differs, under alarm CORRUPT. Writes are refused then, so good members are at one revision. */
 import { hasAlarm, type View } from "./view";
 
-/** Adds the hash of each member that computes one, if that alarm is raised. */
+/** Returns the view with each serving member's hash, if alarm CORRUPT is raised. */
 export async function withHashes(view: View): Promise<View> {
     if (!hasAlarm(view, "CORRUPT")) {
         return view;

@@ -29,15 +29,15 @@ export function kubectlWith(flags: string[]): Kubectl {
     return { start, run: (args, options) => collect(start(args, "pipe"), options) };
 }
 
-/** Throws to stop the call that is about to start. */
+/** Runs before a kubectl call, and throws to prevent it. */
 type Guard = () => Promise<void>;
 
 const guards = new AsyncLocalStorage<Guard | undefined>();
 
-/** Runs `guard` before each `run` that `work` makes through any Cluster, so that no step of `work` can leave the check out. */
+/** Runs `guard` before each kubectl `run` in `work`, on any Cluster, so that no step of `work` can skip the check. */
 export const withGuard = <T>(guard: Guard, work: () => Promise<T>): Promise<T> => guards.run(guard, work);
 
-/** Makes `kubectl` follow `withGuard`. */
+/** Wraps `kubectl` so that it runs the guard of an enclosing `withGuard`. */
 export function guarded(kubectl: Kubectl): Kubectl {
     return {
         start: (args, stdio) => kubectl.start(args, stdio),
@@ -61,7 +61,7 @@ export async function collect(child: ChildProcess, { input, seconds = 60, signal
     const stop = () => {
         outcome.stderr += "no answer in time";
         child.kill("SIGKILL");
-        // A credential plugin may outlive kubectl, and keep these open.
+        // A credential plugin may outlive kubectl, and keep the pipes open.
         [child.stdout, child.stderr].forEach((stream) => stream!.destroy());
     };
     const timer = setTimeout(stop, seconds * 1000);
@@ -72,7 +72,6 @@ export async function collect(child: ChildProcess, { input, seconds = 60, signal
 
 const notInstalled = (program: string): string => (program === "kubectl" ? NO_KUBECTL : `${program} is not on PATH`);
 
-/** Waits for the exit status. */
 export function waitForExit(child: ChildProcess): Promise<number> {
     return new Promise((resolve, reject) => {
         child.once("close", (status) => resolve(status ?? 1));
@@ -82,7 +81,7 @@ export function waitForExit(child: ChildProcess): Promise<number> {
     });
 }
 
-/** The output of a call that must succeed. */
+/** Returns the stdout of a call, and throws if the call fails. */
 export async function succeeding(call: Promise<Outcome>, action: string): Promise<string> {
     const { status, stdout, stderr } = await call;
     if (status !== 0) {
@@ -97,7 +96,7 @@ const NO_ACCESS =
 const CHECK_ACCESS =
     "kubectl has no access to Kubernetes, so etcd's state is unknown. Check --kubeconfig, --context and your login with: kubectl get pods";
 
-/** Leaves out the JSON log of etcdctl, the log of kubectl, kubectl's line about the exit status, and the script in the URL of an exec. */
+/** Returns stderr without etcdctl's JSON log, kubectl's log and exit status line, and the script in the URL of an exec. */
 export const extractError = (stderr: string): string =>
     stderr
         .replace(/^(\{|E\d{4} |command terminated with exit code).*\n?/gm, "")

@@ -1,4 +1,4 @@
-/** How much space the current keys need. etcd cannot tell them from their history, so `reclaim` records what it has left. */
+/** The size of the current keys. etcd cannot distinguish them from their history, so `reclaim` records the size that it leaves. */
 import { succeeding } from "./kubectl";
 import { clusterTime, type View } from "./view";
 
@@ -11,7 +11,7 @@ export async function recordLiveBytes(view: View, bytes: number): Promise<void> 
     await succeeding(kubectl.run(["patch", "configmap", names.clusterState, ...flags]), "record the database's size");
 }
 
-/** 0 unless that was measured recently. A restore brings other data, and a new cluster ID. */
+/** The recorded size, or 0 if the record is old or has another cluster ID, as it has after a restore. */
 export function liveBytes(view: View): number {
     const [time, bytes, clusterId] = view.state?.reclaimed?.split(" ") ?? [];
     const isRecent = (clusterTime(view) ?? Infinity) - Number(time) < VALID_SECONDS;

@@ -3,7 +3,7 @@
  * value is "VERSION HOLDER", or only "VERSION" while it is free, so every write changes it.
  *
  * A disruption is decided without the lock, on a view that was read after the lock's value. Taking the lock succeeds only if that
- * value is unchanged, which proves that nobody has disrupted a member since the view.
+ * value is unchanged, which shows that no other process has disrupted a member since the view.
  */
 import { randomBytes } from "crypto";
 import * as os from "os";
@@ -21,12 +21,12 @@ import { awaitView } from "./wait";
 /** A waiter takes over a lock whose value it has seen for this long. No two clocks are compared. Must match lock.sh. */
 const EXPIRY_MS = 60_000;
 const RENEWAL_MS = 10_000;
-/** A lock that is older must be renewed before the next call. The other half is the time for that call to arrive. */
+/** A holder renews an older lock before its next call. The other half of the expiry time lets that call reach the API server. */
 const TRUSTED_MS = EXPIRY_MS / 2;
 
 const parseHolder = (value = ""): string | undefined => /^\S+ (.+)/.exec(value)?.[1];
 
-/** The disruption, or why it must wait. */
+/** The disruption to run, or the reason to wait. */
 export type Decision<T> = (() => Promise<T>) | string;
 
 /**
@@ -64,7 +64,7 @@ export async function disrupt<T>(
     return hold(cluster, own, taken!, act!);
 }
 
-/** Returns the milliseconds since it was started. */
+/** Returns the elapsed milliseconds. */
 type Stopwatch = () => number;
 
 /** The monotonic clock stops while a laptop sleeps, but the waiters' clocks do not. So the wall clock counts too, if it is ahead. */
@@ -74,7 +74,7 @@ function startStopwatch(): Stopwatch {
     return () => Math.max(performance.now() - monotonic, Date.now() - wall);
 }
 
-/** Keeps the lock while `act` runs, and then releases it. */
+/** Renews the lock while `act` runs, and then releases it. */
 async function hold<T>(cluster: Cluster, own: string, taken: Stopwatch, act: () => Promise<T>): Promise<T> {
     let sinceWrite = taken;
     let isLost = false;

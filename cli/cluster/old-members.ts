@@ -1,16 +1,16 @@
-/** The members of a cluster that this one has joined. They have no pod here, so a new member's pod asks them. */
+/** The members of a cluster that this one has joined. Their pods are elsewhere, so they are queried from a new member's pod. */
 import type { Cluster } from "./cluster";
 import type { ListedMember } from "./membership";
 import { parseReport, type Metrics } from "./pod-report";
 
 export interface OldMember extends ListedMember {
     url: string;
-    /** Absent if it does not answer. */
+    /** Absent if the member does not answer. */
     metrics?: Metrics;
     hasQuorum: boolean;
 }
 
-/** The snapshot of `migrate from`. The pods wait for a file of this name; see scripts/member/recovery/preflight.sh. */
+/** The file name of the snapshot of `migrate from`. The pods wait for it; see scripts/member/recovery/preflight.sh. */
 export const COPY_NAME = "migrate-from.db";
 
 type Addresses = Pick<ListedMember, "peerUrls" | "clientUrls">;
@@ -25,7 +25,7 @@ const host = (url = ""): string => /^\w+:\/\/(.*):\d+$/.exec(url)?.[1] ?? "";
 export const directUrl = ({ peerUrls = [], clientUrls = [] }: Addresses): string =>
     clientUrls.find((url) => host(url) === host(peerUrls[0])) ?? clientUrls[0] ?? "";
 
-/** By its address, because an old member may have the name of a new one, and a member that has not started has none. */
+/** Identifies a new member by its peer URL. An old member may have the same name, and an unstarted member has none. */
 export const isOwnMember = ({ name, namespace }: Cluster, { peerUrls = [] }: Addresses): boolean =>
     new RegExp(`^${name}-\\d(\\.${name})?\\.${namespace}\\.svc(\\.|$)`).test(host(peerUrls[0]));
 

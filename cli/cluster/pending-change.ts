@@ -12,7 +12,7 @@ export interface PendingChange {
     fields: string[];
 }
 
-/** What `kubectl rollout` and Reloader leave in a template. No rollout restarts a member for these. Must match scripts/job/pods.sh. */
+/** The marks of `kubectl rollout` and Reloader in a template. No rollout restarts a member for them. Must match scripts/job/pods.sh. */
 const IGNORED_ANNOTATIONS = ["kubectl.kubernetes.io/restartedAt", "reloader.stakater.com/last-reloaded-from", STAMP];
 const IGNORED_VARIABLE = /^STAKATER_/;
 

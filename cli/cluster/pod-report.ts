@@ -19,18 +19,18 @@ export interface Metrics {
 }
 
 export interface PodReport {
-    /** The scripts' last status; see parseReason. It is stale while the pod is Ready. */
+    /** The content of the scripts' status file; see parseReason. It is stale while the pod is Ready. */
     status: string;
-    /** For how long that has not changed. */
+    /** The time since the status last changed. */
     statusSeconds?: number;
-    /** This etcd process has finished starting. */
+    /** Whether the current etcd process has finished starting. */
     wasUp?: boolean;
     /** Absent while etcd does not run. */
     metrics?: Metrics;
-    /** It is a voter and can confirm a quorum. That also holds under alarm CORRUPT. */
+    /** Whether the member is a voter and can confirm a quorum. Alarm CORRUPT does not affect this. */
     hasQuorum: boolean;
     hasData: boolean;
-    /** Its data never became that of a voter. */
+    /** Whether the data is that of a member that never became a voter. */
     isJoining: boolean;
     /** The cluster ID and the recovery generation that the volume records. */
     clusterId?: string;
@@ -42,13 +42,13 @@ export interface PodReport {
     uploadBytes?: number;
     certificateBegins?: Date;
     certificateEnds?: Date;
-    /** When the CA that signed that certificate expires. */
+    /** The expiry of the CA that signed the member's certificate. */
     caEnds?: Date;
-    /** The Unix time on its node. Requests expire by the cluster's clock, not by that of this machine. */
+    /** The Unix time on the pod's node. Requests expire by the cluster's clock, not by that of the user's machine. */
     time: number;
 }
 
-/** It works in the pods of earlier versions too. On a hung disk, it would hang at the first look at the volume. */
+/** Must also work in the pods of earlier versions. It exits early on a hung disk, where any access to the volume would block. */
 export const REPORT_SCRIPT = `
 echo "time $(date -u +%s)"
 sed 's/^/status /' /state/stalled 2>/dev/null && exit 0
@@ -77,7 +77,7 @@ export function parseReport(text: string): PodReport {
     const [own, ...others] = (text.match(/-----BEGIN CERTIFICATE-----[^]*?-----END CERTIFICATE-----/g) ?? []).map(
         parsed,
     );
-    // A bundle may also hold an expired copy of that CA.
+    // A bundle may also hold an expired copy of the issuing CA.
     const issuers = others.filter((each) => each && own?.checkIssued(each)).map((each) => new Date(each!.validTo));
     const role = number("etcd_server_is_leader") ? "leader" : number("etcd_server_is_learner") ? "learner" : "follower";
     const metrics = (): Metrics => ({
@@ -113,7 +113,7 @@ export function parseReport(text: string): PodReport {
     };
 }
 
-/** Undefined for a damaged certificate, which must not hide the rest of the report. */
+/** Returns undefined for a damaged certificate, which must not hide the rest of the report. */
 function parsed(certificate: string): X509Certificate | undefined {
     try {
         return new X509Certificate(certificate);

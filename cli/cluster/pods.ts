@@ -38,11 +38,10 @@ export const oldestFirst = (events: CoreV1Event[]): CoreV1Event[] =>
 export interface JobPods {
     /** Oldest first. Absent if they could not be read, because the API server may be briefly unavailable. */
     pods?: V1Pod[];
-    /** Why the Job does not get on. */
     obstacle?: string;
 }
 
-/** One poll of a Job that a command follows. Only events show a refused pod or a volume that does not mount. */
+/** Reads a Job's pods and obstacle once. Only events show a refused pod or a volume that does not mount. */
 export async function pollJob(cluster: Cluster, job: string): Promise<JobPods> {
     let pods: V1Pod[];
     try {

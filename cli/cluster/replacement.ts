@@ -6,12 +6,12 @@ import { findObject, type View } from "./view";
 export interface Replacement {
     state: "waiting" | "blocked" | "begun" | "done";
     member: string;
-    /** Why it is blocked, for programs. */
+    /** Why the replacement is blocked, for programs. */
     code?: string;
     text: string;
 }
 
-/** What it is doing now, or else what it did last. Without the CronJob, its records are stale. */
+/** The current replacement, or else the last one. Without the CronJob, the records are stale. */
 export function findReplacement(view: View, now = Date.now()): Replacement | undefined {
     const { name, names } = view.cluster;
     const { replacement = "", replaced = "" } = (findObject(view, "CronJob", names.replacement) && view.state) ?? {};
@@ -24,7 +24,7 @@ export function findReplacement(view: View, now = Date.now()): Replacement | und
             return { state, member, text: `${member} has lost its node, and gets a new volume in about ${left}` };
         }
         case "blocked":
-            // The next run withdraws it.
+            // The CronJob's next run removes the record of a member that has returned.
             if (view.members.some((each) => each.name === member && isHealthy(each) && !isLeaving(each))) {
                 return undefined;
             }

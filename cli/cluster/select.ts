@@ -1,4 +1,4 @@
-/** Finds the cluster that a command works on. Its context is fixed here, whatever another terminal selects later. */
+/** Finds the cluster that a command works on, and pins its context, which another terminal may change meanwhile. */
 import type { V1ConfigMap } from "@kubernetes/client-node";
 
 import { namesOf, REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
@@ -62,7 +62,7 @@ interface Kubeconfig {
     users?: { user: { exec?: object } }[];
 }
 
-/** A credential plugin may print a login code and wait. So it first runs once on the terminal, without a time limit. */
+/** Reads the kubeconfig. A credential plugin may print a login code and wait, so it first runs on the terminal, without a time limit. */
 async function readConnection(kubectl: Kubectl): Promise<Connection & { namespace?: string }> {
     const { status, stdout } = await kubectl.run(["config", "view", "--minify", "--output=json"]);
     const { contexts, clusters, users } = (status === 0 ? JSON.parse(stdout) : {}) as Kubeconfig;

@@ -26,7 +26,7 @@ function oldestMember(view: View): number {
     return Math.min(...pods.map((pod) => scriptsVersion(view, pod)));
 }
 
-/** Whether every pod reads this command's recovery request. One that does not could not veto it. */
+/** Whether every pod reads this command's recovery request. An older pod could not veto it. */
 export const takesRequests = (view: View): boolean => oldestMember(view) >= READS_COMMAND_REQUESTS;
 
 export const expiresRequests = (view: View): boolean => oldestMember(view) >= EXPIRES_REQUESTS;
@@ -36,7 +36,7 @@ export const resetsPasswords = (view: View): boolean => oldestMember(view) >= RE
 export const keepsVolumes = (view: View): boolean =>
     scriptsVersion(view, view.statefulSet?.spec?.template.spec) >= KEEPS_VOLUMES;
 
-/** Whether the archiver in this pod can undo `restore --prefix`. An older one would take every key for changed. */
+/** Whether the archiver in this pod can undo `restore --prefix`. An older one would treat every key as changed. */
 export const undoesPrefixes = (view: View, pod: string): boolean => {
     const { containers = [] } = findObject(view, "Pod", pod)?.spec ?? {};
     // Only version 0.2.0 has this script. The ConfigMap cannot tell, because Pulumi deletes it while an old pod still runs.

@@ -1,4 +1,4 @@
-/** One reading of a cluster: its Kubernetes objects, and what its pods report. Commands decide on this. */
+/** One reading of a cluster: its Kubernetes objects, and what its pods report. The commands decide on such a view. */
 import type * as k8s from "@kubernetes/client-node";
 
 import { CONTAINER, ordinalsOf, PVC_TEMPLATE } from "../../components/etcd-cluster/names";
@@ -23,9 +23,9 @@ export interface Member {
     report?: PodReport;
     /** Why a running container gave no report. */
     execError?: string;
-    /** Its pod could not look at its volume, so it counts as one that does not answer. */
+    /** Set if the pod cannot access its volume. The member then counts as one that does not answer. */
     hasHungDisk?: boolean;
-    /** The hash of its data; see hashes.ts. */
+    /** The hash of the member's data, under alarm CORRUPT; see hashes.ts. */
     hash?: string;
 }
 
@@ -34,18 +34,18 @@ export interface View {
     /** Everything with the cluster's label, of the kinds in KINDS. */
     objects: k8s.KubernetesObject[];
     statefulSet?: k8s.V1StatefulSet;
-    /** The data of the cluster-state ConfigMap. Absent if that was deleted. */
+    /** The data of the cluster-state ConfigMap. Absent if the ConfigMap was deleted. */
     state?: Record<string, string>;
     /** One for each desired ordinal, and for each surplus pod. */
     members: Member[];
     membership?: Membership;
-    /** Only while `joinExisting` is set, and there is a membership. */
+    /** Present only while `joinExisting` is set and `membership` could be read. */
     oldMembers?: OldMember[];
-    /** Only while no rollout is running or has failed. */
+    /** `readView` sets this only if no rollout is running or has failed. */
     pendingChange?: PendingChange;
-    /** Why there is no membership. */
+    /** Why `membership` could not be read. */
     problem?: string;
-    /** Only `status` and the doctor read this. */
+    /** The archiver's state. Only `status` and `doctor` fetch it. */
     archive?: ArchiveState;
 }
 
@@ -58,7 +58,7 @@ interface Kinds {
     CronJob: k8s.V1CronJob;
 }
 
-/** kubectl lists them in this order. The ConfigMaps come first, because the lock must be older than the rest; see lock.ts. */
+/** kubectl lists these kinds in order. ConfigMaps come first, because the lock must be read before the rest; see lock.ts. */
 const KINDS = "configmaps,statefulsets,pods,persistentvolumeclaims,jobs,cronjobs";
 /** How long a pod may take to report. A pod on a dead node never does. */
 const REPORT_SECONDS = 20;
@@ -72,7 +72,7 @@ export function findObject<K extends keyof Kinds>(
     return objects.find((each) => each.kind === kind && each.metadata?.name === name) as Kinds[K] | undefined;
 }
 
-/** A `hurried` reading gives up on a pod that takes much longer than the first one with a quorum. It is only for display. */
+/** With `hurried`, gives up on a pod that takes much longer than the first one with a quorum. Such a view is only for display. */
 export async function readView(cluster: Cluster, hurried = false): Promise<View> {
     const objects = await cluster.list<k8s.KubernetesObject>(KINDS, `--selector=k8s-app=${cluster.name}`);
     if (objects.length === 0) {
@@ -96,7 +96,7 @@ export async function readView(cluster: Cluster, hurried = false): Promise<View>
     return view;
 }
 
-/** The value of `joinExisting`. `migrate back` deletes the StatefulSet before its pods. */
+/** The value of `joinExisting`. It falls back to a pod, because `migrate back` deletes the StatefulSet first. */
 export function joinedUrls({ statefulSet, members }: View): string[] {
     const spec = statefulSet?.spec?.template.spec ?? members[0]?.pod?.spec;
     const variables = spec?.containers?.find(({ name }) => name === CONTAINER)?.env;
@@ -150,7 +150,7 @@ async function askMembers(cluster: Cluster, members: Member[], hurried: boolean)
 export const etcdContainerStatus = ({ pod }: Member): k8s.V1ContainerStatus | undefined =>
     pod?.status?.containerStatuses?.find(({ name }) => name === CONTAINER);
 
-/** A variable of the members' etcd container, as the StatefulSet has it. */
+/** An environment variable of the etcd container in the StatefulSet's template. */
 export function memberVariable({ statefulSet }: View, name: string): string | undefined {
     const etcd = statefulSet?.spec?.template.spec?.containers.find((each) => each.name === CONTAINER);
     return etcd?.env?.find((each) => each.name === name)?.value;
@@ -172,7 +172,6 @@ export const isFenced = ({ report }: Member): boolean => isFence(parseReason(rep
 export const hasAlarm = ({ membership }: View, type: string): boolean =>
     membership?.alarms.some((alarm) => alarm.type === type) ?? false;
 
-/** The member with this ordinal. */
 export function memberAt({ members, cluster }: View, ordinal: number): Member {
     const member = members.find((each) => each.ordinal === ordinal);
     if (!member) {
@@ -194,7 +193,7 @@ const OBSTACLES: Record<string, Code> = {
     Unschedulable: "unschedulable",
 };
 
-/** A member that was up keeps that status until its scripts notice a fault, and they do not notice every fault. */
+/** A member's status stays the same until its scripts detect a fault, and they miss some faults. So the metrics may override it. */
 function reportedReason({ status, wasUp, hasQuorum, metrics }: PodReport, isPodReady: boolean): Reason {
     const reason = parseReason(status);
     const isStale = isPodReady || (wasUp && reason.code === "starting");
@@ -209,7 +208,6 @@ function reportedReason({ status, wasUp, hasQuorum, metrics }: PodReport, isPodR
         : { code: "other", text: "etcd has stopped answering reads" };
 }
 
-/** Why the member is not healthy, as its pod or Kubernetes reports it. */
 export function memberReason(member: Member): Reason {
     const { pod, report, execError } = member;
     if (!pod) {
@@ -233,7 +231,6 @@ export function memberReason(member: Member): Reason {
         : { code: "starting", text: "the pod is starting" };
 }
 
-/** The condition with which a Job has ended, if it has. */
 export const jobEndCondition = (job?: k8s.V1Job): k8s.V1JobCondition | undefined =>
     job?.status?.conditions?.find(
         ({ type, status }) => status === "True" && (type === "Complete" || type === "Failed"),

@@ -10,7 +10,7 @@ import { readView, memberReason, type Member, type View } from "./view";
 const POLL_MS = 2000;
 /** A member may have to receive a database of many gigabytes. */
 export const LIMIT_MINUTES = 30;
-/** Members pass through these states in every recovery, and the caller reports those that last. */
+/** Members pass through these states in every recovery. The caller reports a state that lasts. */
 const IN_PASSING: Code[] = ["wait-recovery-blocked", "wait-voters", "queued"];
 
 /** Returns the first view for which `isDone` holds. A failed reading is retried, because the API server may be down briefly. */
@@ -37,7 +37,7 @@ export async function awaitView(
     throw new Error(`timed out after ${LIMIT_MINUTES} min waiting for ${goal}. Next: ${cluster.command("doctor")}`);
 }
 
-/** Waits until a new pod has taken the member's place, and `isDone` holds for it. */
+/** Waits until the member has a new pod, and `isDone` holds for it. */
 export function awaitSuccessor(cluster: Cluster, { name, pod }: Member, isDone = isHealthy): Promise<View> {
     const isSuccessor = (each: Member) => each.name === name && each.pod?.metadata?.uid !== pod?.metadata?.uid;
     return awaitView(cluster, `the new pod ${name}`, ({ members }) => members.filter(isSuccessor).some(isDone));

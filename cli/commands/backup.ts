@@ -22,7 +22,7 @@ export async function backUpNow(cluster: Cluster, options: OutputOptions): Promi
 }
 
 export async function listBackups(cluster: Cluster, options: OutputOptions & { windows?: boolean }): Promise<number> {
-    // Only what the listing needs anyway, so that it takes no further permission.
+    // Lists only the kinds that the listing needs anyway, so that the command takes no further permission.
     const view: Objects = { cluster, objects: await cluster.list("jobs,pods", `--selector=k8s-app=${cluster.name}`) };
     if (options.windows) {
         const windows = await listWindows(view);

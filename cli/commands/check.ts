@@ -1,4 +1,4 @@
-/** `check`: takes a throwaway etcd cluster through its whole life on the user's Kubernetes cluster. */
+/** `check`: takes a throwaway etcd cluster through its whole lifecycle on the user's Kubernetes cluster. */
 import { randomBytes } from "crypto";
 import { once, setMaxListeners } from "events";
 
@@ -58,10 +58,10 @@ export async function check(options: CheckOptions): Promise<number> {
     return verdict.passed ? EXIT.ok : EXIT.failed;
 }
 
-/** Further signals are ignored, because a shell and npm each forward the first one. */
+/** Returns a signal that aborts on Ctrl-C. Further signals are ignored, because a shell and npm each forward the first one. */
 function interruption(): AbortSignal {
     const controller = new AbortController();
-    // Every step and every Pulumi call adds one.
+    // Every step and every Pulumi call adds a listener.
     setMaxListeners(0, controller.signal);
     for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) {
         process.on(name, () => controller.abort());
@@ -71,7 +71,7 @@ function interruption(): AbortSignal {
     return controller.signal;
 }
 
-/** Does not wait for an interrupted step: it can create nothing in a namespace that is being deleted. */
+/** Runs a step. It does not wait for an interrupted one, which can create nothing in a namespace that is being deleted. */
 async function timed(step: string, work: () => Promise<Measured | void>, signal?: AbortSignal): Promise<StepResult> {
     const began = performance.now();
     const seconds = () => Math.round((performance.now() - began) / 1000);

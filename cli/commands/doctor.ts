@@ -63,6 +63,6 @@ function describe([first, ...others]: Finding[]): string {
     return lines.join("\n");
 }
 
-/** The other problems go on with advice, but these with their cause. */
+/** A problem's first sentence. The later ones are advice, except in two findings, where they name the cause. */
 const summary = ({ id, problem }: Finding): string =>
     ["member-stuck", "volume-unmountable"].includes(id) ? problem : problem.split(/(?<=\.) /)[0]!;

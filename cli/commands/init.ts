@@ -54,7 +54,7 @@ function projectName(directory: string, given?: string): string {
     return name;
 }
 
-/** Takes the URLs that git does. npm would look up anything else in its registry. */
+/** Converts a git URL into an npm dependency, and refuses anything that npm would look up in its registry. */
 function gitSource(given: string): string {
     const url = given.trim().replace(/^([\w.-]+@[\w.-]+):/, "ssh://$1/");
     if (/^(https?|ssh|file):\/\/\S+$/.test(url)) {

@@ -11,7 +11,7 @@ export async function kubectl(selection: Selection, args: string[]): Promise<num
     return waitForExit(cluster.kubectl.start(args, "inherit"));
 }
 
-/** A migration prints commands before the cluster's objects exist, and after they are gone. */
+/** Connects to the stack's cluster even if its objects do not exist, because a migration prints commands at such times too. */
 async function reachStack(selection: Selection): Promise<Cluster> {
     const stack = await Stack.select(selection.stack);
     const state = await stack.state();
@@ -21,7 +21,7 @@ async function reachStack(selection: Selection): Promise<Cluster> {
     const planned = isRecorded ? undefined : await locateConfigured(stack, state);
     const isPlanned = planned !== undefined && (selection.name ?? planned.name) === planned.name;
     const location = isPlanned ? planned : await locateInState(stack, state, selection);
-    // The environment's kubeconfig may lead anywhere.
+    // The environment's kubeconfig may point at any cluster.
     const needsCheck = location.uid !== undefined && chooseAccess(location, selection).kubeconfig === undefined;
     return needsCheck ? clusterOfStack(location, selection) : connectThrough(location, selection);
 }

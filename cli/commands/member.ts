@@ -46,7 +46,7 @@ async function awaitReplacement(before: View, ordinal: number): Promise<Result> 
     return { value, text: `${member.name} has joined with a new volume, and is Ready` };
 }
 
-/** The new member cannot join under alarm CORRUPT. Disarms it if every member that has data agrees. */
+/** Disarms alarm CORRUPT, which blocks the new member's join, if all members with data have the same hash. Returns whether it is off. */
 async function disarmed(view: View): Promise<boolean> {
     if (view.membership && !hasAlarm(view, "CORRUPT")) {
         return true;

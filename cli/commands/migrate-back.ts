@@ -42,7 +42,7 @@ export async function migrateBack(options: ProcedureOptions): Promise<number> {
     return migration.cluster.adaptErrors(undoMigration(migration, options));
 }
 
-/** The user has created this stack, so the user destroys it. */
+/** Undoes a join with `joinExisting`. The user has created that stack, so the command only prints how to destroy it. */
 async function undoJoin(cluster: Cluster, options: ProcedureOptions, stack?: Stack): Promise<number> {
     const view = await readView(cluster);
     const destruction =
@@ -101,7 +101,6 @@ async function undoMigration(migration: Migration, options: ProcedureOptions): P
     });
 }
 
-/** Undefined if the cluster has no objects. */
 const readAnyView = (cluster: Cluster): Promise<View | undefined> =>
     readView(cluster).catch((error: Error) => (error instanceof NoCluster ? undefined : Promise.reject(error)));
 
@@ -115,7 +114,7 @@ const hasJoined = async (migration: Migration, view?: View): Promise<boolean> =>
     (await sourceListsOwnMembers(migration)) ||
     (migration.progress.stage !== "destroying" && Boolean(view?.state?.formed));
 
-/** Whether the copy serves. One that cannot be seen may be taking writes. */
+/** Whether the copy serves. Refuses if that is unknown, because the copy may be taking writes. */
 function isServing(view?: View): view is View {
     if (view && byQuorum(view, { serving: false, down: false, unknown: true })) {
         throw new Refusal(cannotSee(view), view.cluster.command("doctor"));
@@ -158,7 +157,7 @@ async function planReturn(migration: Migration, view?: View): Promise<Plan> {
     return { text, steps, risks: ["data-loss"] };
 }
 
-/** It runs at every stage, because an update in between would have joined again. */
+/** Removes the new members. It runs at every stage, because an update since the last run would have joined them again. */
 async function undoJoining(migration: Migration): Promise<void> {
     const { cluster, stack, progress, back } = migration;
     await stack.refresh();
@@ -210,7 +209,7 @@ async function destroy(migration: Migration): Promise<Result> {
     say("- destroying the new cluster");
     await stack.unprotect();
     await stack.destroy();
-    // An update that was killed may not have recorded these.
+    // A killed update may have left objects that the state does not record.
     await deleteAll(cluster, `statefulsets,pods,configmaps${keepsVolumes ? "" : ",persistentvolumeclaims"}`);
     await forget(migration);
     const lines = [

@@ -152,7 +152,7 @@ async function writeSettings(stack: Stack, { old, progress }: Migration): Promis
     }
 }
 
-/** It runs before the plan is shown, so that a dry run accepts exactly what the real run accepts. */
+/** Previews the derived settings before the plan is shown, so that a dry run accepts exactly what the real run accepts. */
 async function previewSettings(migration: Migration): Promise<void> {
     say("- running a preview with the derived settings");
     await migration.stack.withConfigCopy(async (copy) => {

@@ -38,13 +38,13 @@ export async function reclaim(cluster: Cluster, options: SafetyOptions): Promise
     });
 }
 
-/** The revision and the leader may change meanwhile, but the members may not. */
+/** The plan without its revision and its order, which may change while the command runs. Its members may not. */
 const withoutOrder = (plan: Plan): Plan => ({
     ...plan,
     steps: plan.steps.slice(1).sort((a, b) => a.member!.localeCompare(b.member!)),
 });
 
-/** Each member compacts in the background. This call returns once this one has finished, even if it is a repeat. */
+/** Each member compacts in the background. This returns once the named member has finished, even if the compaction is a repeat. */
 async function compact(cluster: Cluster, name: string, revision: string): Promise<void> {
     await cluster.etcdctl(name, ["compact", "--physical", ...SLOW, revision], LIMIT).catch((error: Error) => {
         if (!/has been compacted/.test(error.message)) {
@@ -64,7 +64,7 @@ async function defragmentation(view: View, name: string): Promise<() => Promise<
     return () => view.cluster.etcdctl(name, ["defrag", ...SLOW], LIMIT);
 }
 
-/** etcdctl can only disarm all alarms, so the view must be fresh and have no other kind. */
+/** Disarms alarm NOSPACE if there is space. etcdctl can only disarm all alarms, so the view must be fresh and have no other kind. */
 async function disarm(view: View): Promise<Result> {
     const members = servingMembers(view);
     const size = Math.max(...members.map(({ report }) => report!.metrics!.dbSize));

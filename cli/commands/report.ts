@@ -55,7 +55,7 @@ function attempt<T>(part: () => T): T | { error: string } {
     }
 }
 
-/** The status of a crashed member quotes etcd's last words, which may quote a key. Logs, events and findings repeat it. */
+/** A crashed member's status quotes etcd's last log lines, which may quote a key. Logs, events and findings repeat that status. */
 export const withoutCrashDetails = (text: string): string =>
     text.replace(/(CRASHED: [^(]*)\((?!exit \d+\))[^]*/, "$1(details omitted)");
 
@@ -88,7 +88,7 @@ async function fetchLog(cluster: Cluster, { metadata }: V1Pod): Promise<[string,
     return [metadata!.name!, safeLines((await cluster.kubectl.run(args, { seconds: 20 })).stdout, metadata!.name!)];
 }
 
-/** The scripts' lines, and of etcd's lines only the fixed message. Anything else, such as a panic, may quote data. */
+/** Keeps the scripts' lines, and of etcd's lines only the fixed message. Anything else, such as a panic, may quote data. */
 export function safeLines(log: string, pod: string): string[] {
     return log.split("\n").flatMap((line) => {
         if (/^\d{4}-\d\d-\d\dT[\d:]+Z /.test(line) && line.split(" ")[1] === `${pod}:`) {

@@ -60,7 +60,7 @@ export async function restorePrefix(
             print(options, unwritten, "No key was written.");
             return EXIT.ok;
         }
-        // An interrupted run may have written most of it. The archiver checks each batch too.
+        // An interrupted run may have written most of the keys. The archiver checks each batch too.
         refuseIfTooLarge(view, resumes ? 0 : growth);
         const warning =
             "It is not atomic: clients see the keys change in batches. A key that changed since the comparison is left alone.";
@@ -135,7 +135,7 @@ async function readPlan(file: string): Promise<{ plan: Changes; growth: number }
     return { plan, growth };
 }
 
-/** Free pages do not count as space, because a large value may fit into none of them. */
+/** Refuses if the keys may fill the database. Free pages do not count as space, because a large value may fit into none of them. */
 export function refuseIfTooLarge(view: View, growth: number): void {
     const size = Math.max(...view.members.map(({ report }) => report?.metrics?.dbSize ?? 0));
     const quota = quotaBytes(view) ?? Infinity;

@@ -58,7 +58,6 @@ export function restore(cluster: Cluster, options: RestoreOptions, given?: strin
     return restorePrefix(cluster, options, prefix, source);
 }
 
-/** What a source in the store resolves to. */
 async function lookUp(view: View, source: string): Promise<Source> {
     if (source.startsWith(FROM_ARCHIVE)) {
         const point = await resolvePoint(view, source);
@@ -86,7 +85,7 @@ async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: str
             ? { name: snapshot.sha256, text: given, isFile: true, size: snapshot.size }
             : await lookUp(view, given);
     } catch (error) {
-        // A restore brings a quorum and a new cluster ID, so its own success may be the cause.
+        // A finished restore brings a quorum and a new cluster ID, so an earlier run's success may have caused the refusal.
         const finished = error instanceof Refusal && awaitsCleanup(view, purpose);
         if (!finished) {
             throw error;
@@ -140,7 +139,6 @@ async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: str
     });
 }
 
-/** The name of the backup that `selector` means. */
 export function choose(view: View, all: ListedBackup[], selector: string): string {
     const list = `Choose one by name: ${view.cluster.command("backup list")}`;
     const isTime = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/.test(selector);

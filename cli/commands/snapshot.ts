@@ -18,12 +18,12 @@ export const UPLOADED = "snapshot.db";
 const HASH_BYTES = 32;
 const PROGRESS_MS = 10_000;
 
-/** The copy is unlinked before it is sent, so an interrupted download leaves nothing on the volume. */
+/** Streams a snapshot from the pod. Its file is unlinked first, so an interrupted download leaves nothing on the volume. */
 const SAVE = `file=${DATA_ROOT}/saving.$$.db
 trap 'rm -f "$file" "$file.part"' EXIT
 sh ${ETCDCTL} snapshot save "$file" >&2 && exec 3<"$file" && rm "$file" && cat <&3`;
 
-/** A snapshot is a database followed by its hash. Nothing changes the file while the member is fenced. */
+/** Streams a fenced member's database, which nothing changes, and then its hash. Together they are a snapshot. */
 const COPY = `cd ${DATA_ROOT}/default.etcd/member/snap && cat db && sha256sum <db | cut -c 1-64 | xxd -r -p`;
 
 /** The shell keeps the output open: containerd 1.6 cuts the input of a process that closes it. */
@@ -68,7 +68,7 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
     }
 }
 
-/** A follower, to spare the leader. */
+/** Prefers a follower, to spare the leader. */
 function chooseSnapshotSource({ members }: View): Pick<Member, "name" | "report"> {
     const serving = members.filter(({ report }) => report?.hasQuorum);
     return serving.find(({ report }) => report?.metrics?.role === "follower") ?? serving[0] ?? { name: "" };

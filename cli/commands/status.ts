@@ -46,14 +46,13 @@ export interface Status {
     /** The certificate that expires first, and when. */
     certificate?: string;
     certificateEnds?: Date;
-    /** With `replaceLostMemberAfter`. */
+    /** The current or last automatic replacement, with `replaceLostMemberAfter`. */
     replacement?: Replacement;
     /** Absent if backups are not enabled. */
     backups?: Results;
     /** Absent without continuous backups. */
     archive?: ArchiveState;
     nextBackup?: Date;
-    /** Set if the backups' CronJob is suspended. */
     backupsSuspended?: true;
     /** Why the newest verified backup is older than the schedule allows. */
     backupsOverdue?: string;
@@ -65,7 +64,6 @@ interface Row extends Record<"name" | "id" | "role" | "version" | "dbSize" | "he
     raftIndex?: number;
     /** Entries behind the newest member. The members are not read at the same instant. */
     lag?: number;
-    /** Why the member is not healthy. */
     reason?: string;
 }
 
@@ -226,7 +224,7 @@ const RED = 31;
 const GREEN = 32;
 const YELLOW = 33;
 
-/** Colours the last word of each row by its meaning. */
+/** Colors the last word of each row by its meaning. */
 export function coloured(text: string): string {
     const colours: [RegExp, number][] = [
         [/\b(healthy)$/gm, GREEN],

@@ -1,4 +1,4 @@
-/** Asks each command's plan before the doctor advises it. The first finding of the result is the one to act on. */
+/** Checks the doctor's advice against each command's plan, and puts a finding whose repair would be accepted first. */
 import type { CoreV1Event } from "@kubernetes/client-node";
 
 import type { View } from "../cluster/view";
@@ -52,7 +52,7 @@ function refusals(view: View): (line: string) => Refusal | undefined {
     };
 }
 
-/** Each line that the doctor may print and that has a plan. The doctor does not read the store, so a source has no size. */
+/** Maps each command that the doctor may print to its planner. The doctor does not read the store, so a source has no size. */
 function planners(view: View): Map<string, () => unknown> {
     const all = new Map<string, () => unknown>();
     const add = (words: string, planner: () => unknown) => all.set(view.cluster.command(words), planner);

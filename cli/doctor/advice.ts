@@ -49,7 +49,7 @@ const run =
     (words: string, manual: string, advice: string, data = SAFE) =>
     ({ command }: Case): Advice => ({ data, advice, next: command(words), manual });
 
-/** A new volume repairs the member, but only a quorum can fill it. */
+/** Advises a new volume if a quorum can fill it, and otherwise an inspection. */
 const replace =
     (advice: string, manual: string) =>
     (found: Case): Advice =>
@@ -72,7 +72,7 @@ export const compareHashes = (command: Case["command"]): Advice => ({
 const patchState = ({ view, kubectl }: Case, data: object): string =>
     kubectl(`patch configmap ${view.cluster.names.clusterState} --type=merge -p '${JSON.stringify({ data })}'`);
 
-/** Only a person can know that the recovery never happened. A pod can write to its volume, so its values must be plain words. */
+/** Advises a fenced member. Only a person can know that the recovery never happened. The pod's values are untrusted, so must be plain words. */
 function fenced(found: Case): Advice {
     const { clusterId = "", generation = null } = found.member.report ?? {};
     const correction = patchState(found, { formed: clusterId, recovered: generation, "recovery-begun": null });
@@ -104,7 +104,7 @@ function bootstrapWaiting(found: Case): Advice {
           };
 }
 
-/** Replaces the advice to wait, once a state has outlasted its usual duration. Other advice only gains a repair. */
+/** The advice for a state that has outlasted its usual duration: a repair replaces the advice to wait, and is added to any other. */
 export function whenOverdue(found: Case, usual: Advice, hasWarning: boolean): Advice {
     const { member, command } = found;
     const restart = `restart ${member.ordinal}`;

@@ -12,7 +12,7 @@ export function expiredOnMembers(view: View, now: Date): Finding | undefined {
     return expiry && { ...describe(expiry, now), advice: `Do not start a recovery. ${RENEW}` };
 }
 
-/** Such as a client's, which `pulumi up` delivers only after the rollout. */
+/** An expired certificate that no member uses, such as a client's, which `pulumi up` delivers only after the rollout. */
 export function expiredElsewhere(view: View, now: Date): Finding | undefined {
     const expiry = allExpiries(view, now).find(({ ends }) => ends <= now);
     return expiry && !expiredOnMembers(view, now) ? describe(expiry, now) : undefined;

@@ -8,7 +8,6 @@ import { inheritsLifetime } from "../cluster/certificates";
 import { findObject, desiredReplicas, memberVariable, type View } from "../cluster/view";
 import { suggestImages } from "./images";
 
-/** The open items, as sentences. */
 export async function openItems(view: View): Promise<string[]> {
     const { cluster, members, statefulSet, state } = view;
     const { names } = cluster;

@@ -83,7 +83,7 @@ export function quotaLow(view: View): Found {
     );
 }
 
-/** `reclaim` frees only history and unused pages. */
+/** The advice that brings the database below `share` of its quota. `reclaim` frees only history and unused pages. */
 function shrinkBelow(view: View, share: number): Advice {
     const live = liveBytes(view);
     if (live >= share * (quotaBytes(view) ?? Infinity)) {

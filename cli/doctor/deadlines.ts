@@ -1,10 +1,10 @@
-/** For how long a member has been down, and for how long its state may last before waiting is no advice. */
+/** How long a member has been down, and how long each state may last before the doctor stops advising to wait. */
 import type { CoreV1Event } from "@kubernetes/client-node";
 
 import type { Code } from "../cluster/reason";
 import { etcdContainerStatus, jobEndCondition, findObject, quotaBytes, type Member, type View } from "../cluster/view";
 
-/** The states that may end by themselves. */
+/** The usual duration of the states that may end by themselves. */
 const USUAL_SECONDS: Partial<Record<Code, number>> = {
     "crash-unknown": 300,
     leaving: 300,
@@ -19,7 +19,7 @@ const USUAL_SECONDS: Partial<Record<Code, number>> = {
     "wait-recovery": 600,
 };
 
-/** A running member may be receiving or loading its database, at least this fast. */
+/** The lowest rate that is assumed for a member that receives or loads its database. */
 const BYTES_PER_SECOND = 5e6;
 
 /** When the pod was last Ready, or else created. In milliseconds, and NaN without a pod. */
@@ -32,17 +32,17 @@ export function downSince({ pod }: Member): number {
     return +new Date(ready?.lastTransitionTime ?? creationTimestamp ?? NaN);
 }
 
-/** The kubelet sets the condition when it first sees the pod. */
+/** The kubelet sets the Ready condition when it first sees a pod, so a last transition that early means the pod was never Ready. */
 export const wasNeverReady = (member: Member): boolean =>
     downSince(member) - +new Date(member.pod?.metadata?.creationTimestamp ?? NaN) < 10_000;
 
-/** The probe's failures precede the change of the pod's condition. */
+/** The probe fails for up to this long before the pod's Ready condition changes. */
 const LEAD_MS = 60_000;
 
 export const predatesFault = (member: Member, time: Date | undefined): boolean =>
     +new Date(time ?? NaN) < downSince(member) - LEAD_MS;
 
-/** The warnings about this very pod and PVC since the member went down, oldest first. */
+/** The warnings about the member's current pod and PVC since it went down, oldest first. */
 export function currentWarnings(member: Member, warnings: CoreV1Event[]): CoreV1Event[] {
     const uids = [member.pod, member.claim].flatMap((object) => object?.metadata?.uid ?? []);
     return warnings.filter(

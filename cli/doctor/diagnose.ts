@@ -1,4 +1,4 @@
-/** Lists what is wrong with a cluster. accepted.ts then checks the advice against the plans. */
+/** Lists what is wrong with a cluster. plans/accepted-advice.ts then checks the advice against the plans. */
 import type { CoreV1Event, V1Pod } from "@kubernetes/client-node";
 
 import { REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
@@ -53,7 +53,7 @@ export function faults(view: View, warnings: CoreV1Event[], now: Date): Finding[
         login?.id === "wrong-root-password" && login,
         ...alarms(view),
         byQuorum(view, { serving: pending(view), down: abandoned(view), unknown: unseen(view) }),
-        // A pod that waits to bootstrap is waiting for the other pods' causes.
+        // A pod that waits to bootstrap is blocked by the other pods, so their causes come first.
         ...causes.filter(({ id }) => id !== "bootstrap-waiting"),
         ...causes.filter(({ id }) => id === "bootstrap-waiting"),
         byQuorum(view, { serving: undefined, down: pending(view), unknown: pending(view) }),
@@ -141,7 +141,7 @@ function unappliedChange({ pendingChange }: View): Found {
     );
 }
 
-/** Only the rollout Job applies `clients`, and a recovery by this command does not run it. */
+/** Reports users that a recovery has reverted. Only the rollout Job applies `clients`, and this command's recovery does not run it. */
 function staleLogins(view: View): Found {
     const { logins, recovered = "", "logins-recovered": applied = "" } = view.state ?? {};
     return (
@@ -206,7 +206,6 @@ function jobs(view: View, warnings: CoreV1Event[]): Found[] {
     ];
 }
 
-/** The termination message of a Job's failed container. */
 function lastWords({ objects }: View, job: string): string {
     const pods = objects.filter(
         ({ kind, metadata }) => kind === "Pod" && metadata?.labels?.["job-name"] === job,

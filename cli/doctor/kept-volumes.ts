@@ -17,7 +17,6 @@ const allPvcs = (view: View): V1PersistentVolumeClaim[] =>
         (ordinal) => findObject(view, "PersistentVolumeClaim", `${PVC_TEMPLATE}-${view.cluster.name}-${ordinal}`) ?? [],
     );
 
-/** For a member that refuses its volume. */
 export function otherCluster(view: View, member: Member): Advice {
     const { cluster, state } = view;
     const common = { data: UNCHANGED, manual: "docs/operations.md, 'Destroy and recreate'" };

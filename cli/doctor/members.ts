@@ -9,7 +9,7 @@ import { CAUSES, LESSER, whenOverdue } from "./advice";
 import { currentWarnings, downSince, overdueSeconds, predatesFault } from "./deadlines";
 import type { Finding } from "./finding";
 
-/** `outranksQuorum` is set if the cause also explains a missing quorum. */
+/** Returns the member's finding. `outranksQuorum` is set if its cause also explains a missing quorum. */
 export function explainMember(
     view: View,
     member: Member,
@@ -58,10 +58,10 @@ function describeDelay(seconds: number, newest?: CoreV1Event): string {
     return `This has lasted for ${formatAge(seconds)}, which is longer than usual. ${cause}`;
 }
 
-/** Kubernetes takes a volume away from a dead node only after six minutes. */
+/** How long a volume may take to mount or attach. Kubernetes detaches it from a dead node only after six minutes. */
 const MOUNT_SECONDS: Record<string, number> = { FailedMount: 90, FailedAttachVolume: 480 };
 
-/** Only events show a volume that does not mount, and a hung disk once its container no longer answers. */
+/** Finds a volume that does not mount, or a hung disk whose container no longer answers. Only events show these. */
 function volumeFault(member: Member, warnings: CoreV1Event[], now: Date): Reason | undefined {
     const { code } = memberReason(member);
     if (member.report) {

@@ -21,7 +21,7 @@ export function oldMemberDown({ oldMembers = [], cluster }: View): Found {
     );
 }
 
-/** The new members alone may be no quorum, so their own pods do not explain its loss. */
+/** Adds advice about a joined cluster's voters. The new members alone may be no quorum, so their pods do not explain its loss. */
 export function withOldVoters(view: View, finding: Finding): Finding {
     const urls = joinedUrls(view);
     if (urls.length === 0 || view.state?.["old-members"] === "0") {
@@ -31,7 +31,7 @@ export function withOldVoters(view: View, finding: Finding): Finding {
     return { ...finding, advice: [first, finding.advice].filter(Boolean).join("\n") };
 }
 
-/** For a healthy cluster. */
+/** The lines about an unfinished join, which the doctor prints for a healthy cluster. */
 export const describeJoin = ({ oldMembers = [] }: View): string[] =>
     oldMembers.length === 0
         ? []
@@ -40,7 +40,7 @@ export const describeJoin = ({ oldMembers = [] }: View): string[] =>
               `If etcd-cluster migrate from began it, run that again once the applications have moved. Otherwise see ${MANUAL}.`,
           ];
 
-/** The request stays until `migrate from` has finished, and the source is frozen before its snapshot is restored. */
+/** The lines about an unfinished copy. Its request stays until `migrate from` has finished, and a restored snapshot implies a frozen source. */
 export function describeCopy(view: View): string[] {
     const { annotations } = findObject(view, "ConfigMap", view.cluster.names.recoveryRequest)?.metadata ?? {};
     const request = annotations?.[RECOVER_FROM];

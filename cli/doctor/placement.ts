@@ -6,7 +6,7 @@ import type { View } from "../cluster/view";
 import { leaderLast } from "../plans/repairs";
 import type { Found } from "./finding";
 
-/** Reading Nodes needs more than namespace permissions, so the cluster's pods must show that there are several. */
+/** Reading Nodes needs more than namespace permissions, so only the cluster's pods can show that there are several nodes. */
 export function quorumOnOneNode({ members, objects, statefulSet, cluster }: View): Found {
     const pods = [...members.map(({ pod }) => pod), ...(objects as V1Pod[]).filter(({ kind }) => kind === "Pod")];
     const nodes = [...new Set(pods.flatMap((pod) => pod?.spec?.nodeName ?? []))];

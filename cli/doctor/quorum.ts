@@ -16,7 +16,7 @@ export function findSurvivors({ members }: View): Member[] {
     return members.filter(isSurvivor).sort((a, b) => index(b) - index(a));
 }
 
-/** A pod that does not answer is not known to be lost. */
+/** Whether the member's volume is known to be empty or corrupt. A pod that does not answer shows neither. */
 export const isLost = ({ report }: Member): boolean =>
     report !== undefined &&
     (!report.hasData || (!report.metrics && parseReason(report.status).code === "crash-corrupt"));

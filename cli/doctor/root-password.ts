@@ -8,7 +8,7 @@ import { keptPassword } from "./kept-volumes";
 const MANUAL = "docs/troubleshooting.md, 'Wrong root password'";
 const WITH_KNOWN_PASSWORD = "pulumi config set --secret previousRootPassword && pulumi up";
 
-/** The next start of etcd sets the password through Raft; see scripts/member/inherit.sh. */
+/** Restarts etcd, whose next start sets the password through Raft; see scripts/member/inherit.sh. */
 const RESET = `echo volume >${DATA_ROOT}/inherited && kill $(pidof etcd)`;
 
 export function wrongPassword(view: View): Advice {
@@ -26,7 +26,7 @@ export function wrongPassword(view: View): Advice {
     return { data: SAFE, advice: advice.filter(Boolean).join("\n"), next: WITH_KNOWN_PASSWORD, manual: MANUAL };
 }
 
-/** During a join, root is also that of the old cluster, whose pods and clients need its password. */
+/** The command that resets root's password. A join has none, because the old cluster's pods and clients need that password. */
 function resetCommand(view: View): { effect: string; command: string } | undefined {
     const voters = view.members.filter(({ report }) => report?.hasQuorum);
     const member = voters.find(({ isReady }) => !isReady) ?? voters[0];

@@ -22,8 +22,8 @@ export function scaledToZero(view: View): Found {
 }
 
 /**
- * Only the last rollout's result records the size; see `finish` in scripts/rollout/rollout.sh. The number of PVCs does not, because a
- * scale-down keeps them. But a PVC that is newer than that rollout shows a scale-up with kubectl.
+ * The size before the scale to 0. Only the last rollout's result records it; see `finish` in scripts/rollout/rollout.sh. The number
+ * of PVCs does not, because a scale-down keeps them. But a PVC that is newer than that rollout shows a scale-up with kubectl.
  */
 function previousSize(view: View): number | undefined {
     const { name, names } = view.cluster;

@@ -23,7 +23,7 @@ export const unseen = (view: View): Found =>
         manual: "docs/troubleshooting.md, 'Cannot see the members'",
     };
 
-/** The command that made the request, which continues it. Earlier versions did not record the path of a file. */
+/** The command that created the request, and that continues it. Earlier versions did not record the path of a file. */
 export function resumingCommand({ cluster }: View, { purpose, backup, replays, file = "FILE" }: Request): string {
     if (backup === undefined) {
         return cluster.command(purpose.startsWith("restore") ? `restore ${quoted(printable(file))}` : "recover");
@@ -45,7 +45,7 @@ export function pending(view: View): Found {
     );
 }
 
-/** The members wait for it, but nothing will carry it out. */
+/** Reports a restore request that the members wait for, but that no Job will run. */
 export function abandoned(view: View): Found {
     const request = findRequest(view);
     return (
@@ -73,7 +73,7 @@ export const halfReplaced = (view: View, member: Member): Found =>
         ...withoutSpareQuorum(view),
     };
 
-/** No such member can be replaced until those that keep their volumes are a majority. */
+/** Extra advice if too many PVCs are being deleted. No member can be replaced until those that keep their volumes are a majority. */
 function withoutSpareQuorum({ members, cluster }: View): Partial<Advice> {
     const needed = 2 * members.filter(({ claim }) => claim?.metadata?.deletionTimestamp).length + 1;
     if (needed <= members.length) {

@@ -1,4 +1,4 @@
-/** The advice for a pod that no node takes. The doctor cannot read Nodes, so it goes by the scheduler's message. */
+/** The advice for an unschedulable pod. The doctor cannot read Nodes, so it uses the scheduler's message. */
 import { memberReason, type Member, type View } from "../cluster/view";
 import { quoted } from "../support/output";
 import type { Advice } from "./finding";
@@ -12,7 +12,7 @@ const LIST_CORDONED = "get nodes --field-selector=spec.unschedulable=true";
 const selectedNode = ({ claim }: Member): string | undefined =>
     claim?.metadata?.annotations?.["volume.kubernetes.io/selected-node"];
 
-/** Such a PVC ties the pod to no node, so another new one would change nothing. */
+/** Whether the PVC has neither a volume nor a node. It does not constrain the pod, so a new PVC would change nothing. */
 function hasUnusedClaim(member: Member): boolean {
     const { claim } = member;
     return (

@@ -15,7 +15,7 @@ const asSize = (bytes: number): string => (bytes > 0 ? canonicalSize(formatMi(by
 const etcdContainer = ({ statefulSet }: View): V1Container | undefined =>
     statefulSet?.spec?.template.spec?.containers.find(({ name }) => name === CONTAINER);
 
-/** The PVC template keeps its first size, and a PVC may have been expanded by hand. 0 if nothing shows a size. */
+/** The largest requested volume size, or 0. The PVC template keeps its first size, and a PVC may have been expanded by hand. */
 function volumeBytes({ statefulSet, members }: View): number {
     const claims = [statefulSet?.spec?.volumeClaimTemplates?.[0], ...members.map(({ claim }) => claim)];
     const sizes = claims.map((claim) => claim?.spec?.resources?.requests?.storage);
@@ -35,7 +35,7 @@ export function raiseMemoryLimit(view: View): string {
     return `pulumi config set --path resources.limits.memory ${size} && pulumi up`;
 }
 
-/** It also raises `storageSize`, if the volumes are too small for the new quota. */
+/** The command that doubles the quota. It also raises `storageSize` if the volumes are too small for the new quota. */
 export function raiseQuota(view: View): string {
     const quota = Math.ceil((2 * (quotaBytes(view) ?? 0)) / MEBI) * MEBI;
     const needed = volumeSizeFor(quota);
@@ -43,7 +43,7 @@ export function raiseQuota(view: View): string {
     return `${resize}pulumi config set quotaBackendBytes ${asSize(quota)} && pulumi up`;
 }
 
-/** Returns to the version of the members that the change has not reached. */
+/** The command that returns to the version of the members that were not updated yet. */
 export function revertVersion(view: View): string {
     const image = etcdContainer(view)?.image ?? "";
     const versions = view.members.map(({ report }) => report?.metrics?.version ?? "");
@@ -51,7 +51,7 @@ export function revertVersion(view: View): string {
     return `pulumi config set version ${previous ?? "VERSION"} && pulumi up`;
 }
 
-/** The time is a value that was not used before. */
+/** `acceptVolumes` needs a value that was not used before, so the command uses the time. */
 export const acceptVolumes = (view: View): string =>
     `pulumi config set acceptVolumes ${formatStamp(1000 * (clusterTime(view) ?? Date.now() / 1000))} && pulumi up`;
 

@@ -50,10 +50,10 @@ const TOOLS = ["@types/node", "ts-node", "typescript"];
 
 const json = (value: object): string => `${JSON.stringify(value, undefined, 2)}\n`;
 
-/** `source` is where npm gets this package. Its bare name belongs to someone else on npm. */
+/** `source` is where npm gets this package. The package's bare name belongs to someone else on npm. */
 export function projectFiles(name: string, source: string): Record<string, string> {
     const { peerDependencies, devDependencies: tested } = readManifest();
-    // A stack that moves here from a checkout then keeps its providers' versions.
+    // With these pins, a stack that moves here from a checkout keeps its providers' versions.
     const pinned = [...Object.keys(peerDependencies), ...TOOLS].map((each) => [each, tested[each]!] as const);
     const dependencies = Object.fromEntries([...pinned, ["etcd-cluster", source] as const].sort());
     return {

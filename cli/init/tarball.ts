@@ -6,7 +6,7 @@ import * as path from "path";
 
 import { packageDirectory } from "../support/version";
 
-/** npm packs these although `files` does not list them. */
+/** npm packs these files although `files` does not list them. */
 const ALWAYS_PACKED = ["README.md", "LICENSE"];
 /** Fields of package.json that refer to files or tools that only a checkout has. */
 const CHECKOUT_FIELDS = ["scripts", "workspaces"];
@@ -35,7 +35,7 @@ export function pack(writeDist: (directory: string) => void): Buffer {
     }
 }
 
-/** An installed package is compiled already. Only a checkout has the compiler's script. */
+/** Packs the running package. An installed one is compiled already, and a checkout is compiled first. */
 export function packRunningCode(): Buffer {
     const compiler = path.join(packageDirectory(), "tools/codegen/package/compile.ts");
     if (fs.existsSync(compiler)) {

@@ -1,5 +1,5 @@
 /**
- * Binds a migration to the Kubernetes objects that it began on. Names show nothing: two kubeconfigs may have the same context,
+ * Binds a migration to the UIDs of the objects that it began on. Names are not enough: two kubeconfigs may have the same context,
  * and two clusters the same release, with the same etcd cluster ID.
  */
 import type { KubernetesObject, V1StatefulSet } from "@kubernetes/client-node";
@@ -11,14 +11,14 @@ import { readFirstClaim, uidsOf } from "./source";
 
 const CHECK_SELECTION = "Check KUBECONFIG, --kubeconfig and the stack's kubernetes:context.";
 
-/** Either UID is enough: a StatefulSet can be recreated around its pods, and a member can get a new PVC. */
+/** Reads the source's StatefulSet, and whether it or its first PVC has a recorded UID. Either may be recreated without the other. */
 async function readSourceObjects({ old, progress }: Migration): Promise<[V1StatefulSet | undefined, boolean]> {
     const statefulSet = await old.get<V1StatefulSet>("statefulset", old.name);
     const isRecorded = (uid: string) => progress.sourceUids?.includes(uid) ?? false;
     return [statefulSet, uidsOf(statefulSet).some(isRecorded) || uidsOf(await readFirstClaim(old)).some(isRecorded)];
 }
 
-/** The source's StatefulSet, or undefined if it was deleted. Refuses another one that has pods. */
+/** The source's StatefulSet, or undefined if it was deleted. Refuses a different StatefulSet of that name if it has replicas. */
 export async function readBoundSource(migration: Migration): Promise<V1StatefulSet | undefined> {
     const { old, progress } = migration;
     const [statefulSet, isSame] = await readSourceObjects(migration);
@@ -53,7 +53,7 @@ export async function requireSameObjects(migration: Migration): Promise<void> {
     await readBoundSource(migration);
 }
 
-/** An update may be killed before it records the ConfigMap, and `migrate back` deletes that before it ends. */
+/** Identifies the Kubernetes cluster without the ConfigMap. A killed update may not have recorded it, and `migrate back` deletes it. */
 async function hasOtherEvidence(migration: Migration, liveClusterState?: string): Promise<boolean> {
     if (migration.progress.sourceUids) {
         const [, isSame] = await readSourceObjects(migration);

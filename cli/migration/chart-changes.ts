@@ -8,7 +8,7 @@ import { etcdContainer, podNames, WITH_CONFIG_KEYS, type Source } from "./source
 
 type Chart = Pick<Source, "statefulSet" | "pods">;
 
-/** The remedy is a patch, because helm upgrade generates a new token key, which restarts the pods. */
+/** Finds a policy that deletes PVCs on scale-down. The remedy is a patch: helm upgrade generates a token key, which restarts the pods. */
 export function volumeProblems(old: Cluster, { spec }: V1StatefulSet): string[] {
     if (spec?.persistentVolumeClaimRetentionPolicy?.whenScaled !== "Delete") {
         return [];
@@ -60,7 +60,7 @@ export function alarmProblems(chart: Chart): string[] {
     return [[problem, ...describeUpgrade(chart, values)].map(printable).join("\n    ")];
 }
 
-/** Docker Hub has moved these tags to bitnamilegacy/etcd. A node may still have one, but a new pod may run on another. */
+/** Docker Hub has moved these tags to bitnamilegacy/etcd. A node may have the image cached, but a new pod may run on another node. */
 const REMOVED_IMAGE = /^((registry-1\.|index\.)?docker\.io\/)?bitnami\/etcd[:@]/;
 
 function describeUpgrade(chart: Chart, needed: string[]): string[] {

@@ -6,7 +6,7 @@ import type { ProcedureOptions } from "../commands/procedure";
 import { confirmed, described } from "../support/arguments";
 import type { SourceName } from "./source";
 
-/** Also takes NAMESPACE/statefulset/NAME. */
+/** Parses NAMESPACE/NAME or NAMESPACE/statefulset/NAME. */
 export function sourceName(text: string): SourceName {
     const pattern = /^([a-z0-9][a-z0-9-]*)\/(?:(?:sts|statefulsets?)(?:\.apps)?\/)?([a-z0-9][a-z0-9.-]*)\/?$/;
     const [, namespace, name] = pattern.exec(text.trim().toLowerCase()) ?? [];

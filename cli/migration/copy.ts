@@ -22,11 +22,11 @@ const POLL_MS = 3000;
 /** Succeeds if the volume is readable, and has neither the snapshot, which its pod restores by itself, nor restored data. */
 const HAS_NO_COPY = `cd ${DATA_ROOT} && ls >/dev/null && [ ! -e ${COPY_NAME} ] && [ ! -e restoring ] && [ ! -e default.etcd ]`;
 
-/** Prints why the restore would refuse the root password. Pods of version 0.4.0 cannot tell, and restore without that check. */
+/** Prints why the restore would refuse the root password. Pods of version 0.4.0 lack that check, and restore without it. */
 const PASSWORD_PROBLEM = `. /scripts/lib/env.sh
 if [ -e /scripts/lib/password.sh ]; then . /scripts/lib/password.sh && password_problem; fi`;
 
-/** Returns what it has verified, as lines for the user. */
+/** Runs the update and the copy. Returns the result of the verification, as lines for the user. */
 export async function copy(migration: Migration): Promise<string[]> {
     const { cluster, stack, progress, back } = migration;
     const wasFrozen = await withSource(migration, isFrozen);
@@ -64,7 +64,6 @@ export async function copy(migration: Migration): Promise<string[]> {
     }
 }
 
-/** Who has stopped the source's writes. */
 type Freezer = "nobody" | "earlier run" | "this run";
 
 const startOver = ({ back, next }: Migration): string =>
@@ -95,13 +94,13 @@ async function afterFailure(migration: Migration, freezer: Freezer): Promise<str
     return `The old cluster takes writes again.\nFix the cause, and run: ${progress.frozen ? `${back} && ` : ""}${next}`;
 }
 
-/** It would wait ten minutes for the snapshot. The next update replaces a failed Job. */
+/** Fails the rollout Job, which would wait ten minutes for the snapshot. The next update replaces a failed Job. */
 async function failRollout({ kubectl, names }: Cluster): Promise<void> {
     const patch = JSON.stringify({ spec: { activeDeadlineSeconds: 1 } });
     await kubectl.run(["patch", "job", names.rollout, "--type=merge", `--patch=${patch}`]);
 }
 
-/** The update's own time limit bounds this wait. A pod with an unusable password may be about to be replaced, so that is no error. */
+/** Waits for the new pods until the update ends. An unusable password is no error, because its pod may be about to be replaced. */
 async function awaitPods({ cluster }: Migration, hasEnded: () => boolean): Promise<View> {
     const report = sayOnce();
     for (; ; await sleep(POLL_MS)) {
@@ -120,7 +119,7 @@ async function awaitPods({ cluster }: Migration, hasEnded: () => boolean): Promi
     }
 }
 
-/** The chart may have been upgraded since the plan. */
+/** Repeats the checks of the chart, which may have been upgraded since the plan. */
 async function checkBeforeFreezing({ old }: Migration): Promise<void> {
     const statefulSet = await readStatefulSet(old);
     const [problem] = alarmProblems({ statefulSet, pods: await readPods(old, statefulSet) });

@@ -45,7 +45,7 @@ async function fetchPageSize(etcd: Connection): Promise<number> {
     return Math.min(PAGE.maxKeys, Math.max(PAGE.minKeys, keys));
 }
 
-/** Both lists are sorted. `frozenAt` is the source's revision once its writes had stopped. */
+/** Compares two sorted lists of keys. `frozenAt` is the source's revision once its writes had stopped. */
 export async function compareKeys(
     oldKeys: AsyncIterator<KeyValue, undefined>,
     newKeys: AsyncIterator<KeyValue, undefined>,
@@ -84,7 +84,7 @@ export function describeKeys(title: string, keys: KeyValue[]): string[] {
 const COMPARE_MOD_REVISION = 2;
 const IN_FLIGHT = 100;
 
-/** Spares a key that has been written since it was listed. A batch of keys could exceed etcd's limits for one request. */
+/** Deletes the keys that were not written since they were listed. Each gets its own request, because a batch could exceed etcd's limits. */
 export async function deleteUnchanged(etcd: Connection, keys: KeyValue[]): Promise<void> {
     const remove = ({ key, modRevision }: KeyValue) =>
         etcd.call("KV/Txn", {

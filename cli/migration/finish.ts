@@ -73,7 +73,7 @@ function describeLastUpdate({ progress }: Migration, view: View): string {
         : "Then pulumi up restarts the new members, one at a time.";
 }
 
-/** The last checks, and the step after which there is no way back. */
+/** Runs the last checks, and records the stage from which `migrate back` is impossible. */
 async function commit(migration: Migration, view: View, confirmed?: LateChanges): Promise<void> {
     const { status, stdout, stderr } = await migration.stack.preview(["--expect-no-changes"]);
     if (status !== 0) {

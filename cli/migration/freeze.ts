@@ -18,7 +18,7 @@ export async function setFrozen(etcd: Connection, frozen: boolean): Promise<void
     await etcd.call("Maintenance/Alarm", { action: frozen ? ACTIVATE : DEACTIVATE, memberId: 1, alarm: NOSPACE });
 }
 
-/** A chart whose volumes were lost starts again empty, under the same cluster ID. Its missing keys are no deletions. */
+/** Runs `work` on the source if it still has its data. A chart whose volumes were lost starts again empty, under the same cluster ID. */
 export async function withSource<T>(migration: Migration, work: (etcd: Connection) => Promise<T>): Promise<T> {
     const { old, progress } = migration;
     await readBoundSource(migration);

@@ -1,4 +1,4 @@
-/** Takes the new members out of a cluster that they have joined. It works through their pods, so the old cluster may be of any kind. */
+/** Removes the new members from a cluster that they have joined. It works through their pods, so the old cluster may be of any kind. */
 import { ETCDCTL, type Cluster } from "../cluster/cluster";
 import { extractError, succeeding } from "../cluster/kubectl";
 import { disrupt } from "../cluster/lock";
@@ -16,7 +16,7 @@ interface Joined {
     own: ListedMember[];
 }
 
-/** The read needs a quorum, and shows the cluster's ID. */
+/** Prints the cluster's ID and revision, which needs a quorum, and then the member list. */
 const LIST = `sh ${ETCDCTL} --endpoints="$1" get --keys-only -w fields / && sh ${ETCDCTL} --endpoints="$1" member list`;
 
 /** A pod that has never started etcd cannot have a vote. */
@@ -25,7 +25,7 @@ function hasNeverJoined(member: Member): boolean {
     return member.report ? !member.report.hasData : restartCount === 0 && !state?.running && !state?.terminated;
 }
 
-/** Undefined if no new member has joined. Refuses unless the old members can go on alone. */
+/** Reads the state of the join. Undefined if no new member has joined. Refuses unless the old members can continue alone. */
 export async function readJoined(view: View): Promise<Joined | undefined> {
     const { cluster, members, state } = view;
     const pod = members.find(({ report }) => report)?.name;
@@ -57,7 +57,7 @@ export async function readJoined(view: View): Promise<Joined | undefined> {
     throw new Refusal(`cannot confirm that the old members can go on alone: ${cause}.`, cluster.command("doctor"));
 }
 
-/** Without their StatefulSet, the pods keep running but never join again. */
+/** Deletes only the StatefulSet. Its pods keep running, but never join again. */
 export async function stopJoining({ name, kubectl }: Cluster): Promise<void> {
     const orphan = ["delete", "statefulset", name, "--cascade=orphan", "--ignore-not-found"];
     await succeeding(kubectl.run(orphan, { seconds: 300 }), `delete the StatefulSet ${name}`);

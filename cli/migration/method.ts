@@ -29,7 +29,7 @@ export function reasonToCopy({ versions, members, down }: Source): string | unde
         : undefined;
 }
 
-/** A pod that is down may have been removed by the chart's hook, or added again and never started. */
+/** Ignores the pods that are down. The chart's hook may have removed their members, or added them again without starting them. */
 function membersMatchPods({ statefulSet, members, down }: Source): boolean {
     const pods = podNames(statefulSet);
     const podOf = ({ name, peerUrls }: Source["members"][number]) =>
@@ -57,7 +57,7 @@ export function sourceProblems(source: Source, method: Method): string[] {
             "Its pods belong to different clusters. Decide which has the right data, and repair the others.",
         !membersMatchPods(source) &&
             `Its members (${printable(listed.join(", "))}) are not its pods (${pods.join(", ")}). Remove or add members until they match.`,
-        // A pod that is down blocks an update for good.
+        // A pod that is down blocks an update forever, so waiting would not help.
         source.down.length === 0 &&
             statefulSet.spec?.updateStrategy?.type !== "OnDelete" &&
             currentRevision !== updateRevision &&

@@ -1,9 +1,9 @@
-/** The settings that the user has chosen. `pulumi config` shows the project's defaults as if they were set. */
+/** Separates the user's own settings from the project's defaults, which `pulumi config` shows as if they were set. */
 import type { Location } from "../stack/location";
 
 export type OwnSettings = Record<string, string | undefined>;
 
-/** It includes secrets, and the program's arguments as far as a preview knows them. */
+/** The settings that the user has chosen, including secrets, and the program's arguments as far as a preview knows them. */
 export async function readOwnSettings({ stack, args = {} }: Location): Promise<OwnSettings> {
     const configured = Object.entries(await stack.config("--show-secrets")).filter(
         ([key, value = ""]) =>

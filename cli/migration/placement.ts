@@ -15,7 +15,7 @@ const ZONE = "topology.kubernetes.io/zone";
 
 interface Placement {
     settings: Record<string, string | object | undefined>;
-    /** Each item names the setting that replaces it. */
+    /** The rules that are not carried over. Each names the setting that replaces it. */
     dropped: string[];
 }
 
@@ -54,7 +54,7 @@ export function derivePlacement(statefulSet: V1StatefulSet, replicas: number): P
         ...[...new Set(keys)]
             .filter((key) => key !== ZONE && !(key === NODE && isOnePerNode))
             .map((key) => `the required spread over ${key} (${key === NODE ? "affinity" : "memberAffinity"})`),
-        // In memberAffinity, these would replace the rule that keeps the members apart.
+        // In memberAffinity, anti-affinity rules would replace the rule that keeps the members apart.
         others(affinity.podAntiAffinity) && "the anti-affinity to other pods (memberAffinity)",
         schedulerName && schedulerName !== "default-scheduler" && "the schedulerName (pod)",
         runtimeClassName && "the runtimeClassName (pod)",
@@ -62,10 +62,10 @@ export function derivePlacement(statefulSet: V1StatefulSet, replicas: number): P
     return { settings, dropped: dropped.filter((item): item is string => Boolean(item)) };
 }
 
-/** The stack's config cannot hold the empty selector that means the same. */
+/** Selects all namespaces. The stack's config cannot hold the empty selector that means the same. */
 const ALL_NAMESPACES = { matchExpressions: [{ key: "kubernetes.io/metadata.name", operator: "Exists" }] };
 
-/** A term without a namespace means that of its pod, and the new pods may be in another. */
+/** Makes a term's namespace explicit. It defaults to that of the term's pod, and the new pods may be in another. */
 function withNamespaces(term: V1PodAffinityTerm, namespace: string): V1PodAffinityTerm {
     if (term.namespaceSelector) {
         return { ...term, namespaceSelector: unlessEmpty(term.namespaceSelector) ?? ALL_NAMESPACES };

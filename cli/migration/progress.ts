@@ -1,4 +1,4 @@
-/** The stack's config records how far `migrate from` has come, so that the same command continues after a pause or a kill. */
+/** The stack's config records the stage of `migrate from`, so that the same command continues after a pause or a kill. */
 import type { Cluster, Selection } from "../cluster/cluster";
 import { connectThrough } from "../cluster/select";
 import type { Location } from "../stack/location";
@@ -11,7 +11,7 @@ import type { Method } from "./method";
 import type { SourceName } from "./source";
 
 export interface Progress {
-    /** The other procedures read these two. */
+    /** The other procedures read `subject` and `command` from the same config key. */
     subject: "from";
     command: string;
     source: SourceName;
@@ -19,18 +19,18 @@ export interface Progress {
     clusterId: string;
     /** The UIDs of the source's StatefulSet and first PVC; see binding.ts. Version 0.4.0 records none. */
     sourceUids?: string[];
-    /** What removing the chart may delete, for the last step. */
+    /** The warning that removing the chart may delete the StorageClass. The last step prints it. */
     storageWarning?: string;
     method: Method;
     changes: Change[];
     copiesPassword: boolean;
-    /** `migrate back` leads from the first three to the last two. */
+    /** `migrate back` leads from the first three stages to the last two. */
     stage: "configuring" | "creating" | "paused" | "removing" | "returning" | "destroying";
     /** The source's revisions once its writes had stopped. Set before the snapshot is uploaded. */
     frozen?: { revision: number; authRevision: string; hasAuth?: boolean };
-    /** The file that was saved before the first old member was removed, or before a copy was given up. */
+    /** The snapshot that was saved before the first old member was removed, or before a copy was abandoned. */
     snapshot?: string;
-    /** Set if the PVCs of a copy that was given up may hold the only trace of some writes. */
+    /** Set if the PVCs of an abandoned copy may hold the only trace of some writes. */
     keepsVolumes?: boolean;
 }
 
@@ -42,7 +42,6 @@ export interface Migration {
     /** The ID of the Kubernetes cluster that both kubectl and the provider use. */
     kubernetesId?: string;
     progress: Progress;
-    /** The command lines that continue and undo it. */
     next: string;
     back: string;
 }
@@ -61,7 +60,7 @@ export async function record({ stack, progress }: Migration, changes: Partial<Pr
     Object.assign(progress, changes);
 }
 
-/** A confirmation is for the stage at which its plan was shown. */
+/** Refuses if the record has changed, because a confirmation is for the stage at which its plan was shown. */
 export async function refuseIfProgressed(stack: Stack, progress?: Progress): Promise<void> {
     if (JSON.stringify(await readProgress(stack)) !== JSON.stringify(progress)) {
         throw new Refusal("another command has just changed the stack's config. Run this one again.");
@@ -74,7 +73,7 @@ export function forget({ stack, progress }: Migration): Promise<void> {
     return stack.change([...keys, PROGRESS_KEY].map((key) => [key, undefined]));
 }
 
-/** Without it, a printed command would change the selected stack, which may be another one by then. */
+/** Without this flag, a printed command would change the selected stack, which may be another one by then. */
 export const stackFlag = ({ name }: Stack): string => ` --stack ${quoted(name!)}`;
 
 /** Connects to the old and the new cluster, of which the new one may not exist yet. */

@@ -17,7 +17,6 @@ const STOP_MINUTES = 10;
 const POLL_MS = 1000;
 const REMOVAL_ATTEMPTS = 10;
 
-/** A StatefulSet that was deleted has none. */
 const readReplicas = async (migration: Migration): Promise<number> =>
     (await readBoundSource(migration))?.spec?.replicas ?? 0;
 
@@ -58,13 +57,13 @@ export async function removeOldMembers(migration: Migration): Promise<void> {
     }
 }
 
-/** By its address, because a member that has not started has no name. */
+/** Reads an old member's ordinal from its peer URL, because an unstarted member has no name. */
 function oldOrdinal({ name }: Cluster, { peerUrls = [] }: OldMember): number | undefined {
     const [, set, ordinal] = /\/\/([^.]+)-(\d+)\./.exec(peerUrls[0] ?? "") ?? [];
     return set === name ? Number(ordinal) : undefined;
 }
 
-/** The chart's pod would add its member again, so it stops first, unless the quorum needs its vote. */
+/** Stops an old pod and removes its member. A running pod would add it again, so the pod stops first, unless the quorum needs its vote. */
 async function retire(migration: Migration, view: View, ordinal: number): Promise<void> {
     const { cluster, old } = migration;
     const { oldMembers = [], members, membership } = view;
@@ -84,7 +83,7 @@ async function retire(migration: Migration, view: View, ordinal: number): Promis
     await (member && removeMember(cluster, via.name, member.id));
 }
 
-/** The chart's hook may have removed it already. etcd refuses for a few seconds after a connection has changed. */
+/** Removes a member, unless the chart's hook already has. It retries, because etcd refuses for a few seconds after a connection changes. */
 export async function removeMember(cluster: Cluster, pod: string, id: string, ...flags: string[]): Promise<void> {
     for (let attempt = 1; ; attempt++) {
         try {

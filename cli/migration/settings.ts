@@ -11,7 +11,7 @@ import { etcdContainer, podNames, type Source } from "./source";
 
 export type Derived = Record<string, string | number | boolean | object | undefined>;
 
-/** These are set only until the old members are gone. */
+/** The config keys that are set only until the old members are gone. */
 export const TEMPORARY_KEYS = ["joinExisting", "recoverFrom", "recoverSnapshot"];
 
 /** Variables that become other settings, or that only connect the chart's pods. Kubernetes adds some for each Service. */
@@ -49,7 +49,7 @@ export function deriveSettings(source: Source, method: Method, own: OwnSettings)
     };
 }
 
-/** A period outside the setting's range becomes one that keeps more history. */
+/** Derives `autoCompaction`. A period outside the setting's range becomes one that keeps more history. */
 function deriveCompaction({ variables }: Source): string {
     const retention = variables.ETCD_AUTO_COMPACTION_RETENTION ?? "0";
     if (variables.ETCD_AUTO_COMPACTION_MODE === "revision") {
@@ -68,7 +68,7 @@ function deriveTokens({ variables: { ETCD_AUTH_TOKEN: token = "", ETCD_AUTH_TOKE
         : { authTokenType: "simple", authTokenTtl: seconds && `${seconds}s` };
 }
 
-/** The flags that this etcd version takes, and the names of the other variables. Their values may be secret. */
+/** The flags that this etcd version takes, and the names of the other variables, whose values may be secret. */
 export function deriveFlags(
     source: Source,
     version: string,
@@ -93,7 +93,7 @@ export function deriveFlags(
     };
 }
 
-/** Each item names the setting that replaces it. */
+/** Lists what is not carried over. Each item names the setting that replaces it. */
 export function leftBehind(source: Source, method: Method, replicas: number): string[] {
     const { statefulSet, variables, members } = source;
     const pod = statefulSet.spec!.template.spec!;

@@ -8,14 +8,14 @@ import type { Method } from "./method";
 import type { OwnSettings } from "./own-settings";
 import { etcdContainer, type Source } from "./source";
 
-/** Less is rarely useful, and saves no memory. */
+/** A smaller quota is rarely useful, and saves no memory. */
 const SMALLEST_SUGGESTION = 256 * 2 ** 20;
 
 const rounded = (bytes: number, round = Math.ceil): string => canonicalSize(formatMi(bytes, round));
 const parseSize = (text?: string): number | undefined => (text ? parseQuantity(String(size(text))) : undefined);
 const volumeOf = ({ claim }: Source): number | undefined => parseSize(claim?.spec?.resources?.requests?.storage);
 
-/** If the user has set one of the two, the other follows it. */
+/** Derives the volume size and the quota. If the user has set one of them, the other follows it. */
 export function deriveSizes(source: Source, own: OwnSettings): { storageSize: string; quotaBackendBytes: string } {
     const ownVolume = parseSize(own.storageSize);
     const fitting = ownVolume === undefined ? Infinity : largestQuota(ownVolume);
@@ -40,7 +40,7 @@ export function quotaProblems(source: Source, method: Method, own: OwnSettings, 
         : [];
 }
 
-/** What each member will use beside what the chart has, and how to use less. */
+/** Compares each new member's volume and memory with the chart's, and explains how to use less. */
 export function describeSizes(source: Source, options: EtcdOptions, own: OwnSettings, stackFlag: string): string[] {
     const { storageSize, quotaBackendBytes: quota, resources } = options;
     const chartMemory = etcdContainer(source.statefulSet)!.resources?.limits?.memory;

@@ -35,11 +35,11 @@ export interface Source {
     hasArguments: boolean;
     password?: string;
     members: Responses["Cluster/MemberList"]["members"];
-    /** One for each pod that serves. */
+    /** The version and the cluster ID of each pod that serves. */
     versions: string[];
     clusterIds: string[];
     hasAuth: boolean;
-    /** Whether it has the alarm of a copy, and whether it has another. */
+    /** `isFrozen` is the alarm with which a copy stops writes, and `hasAlarm` is any other alarm. */
     isFrozen?: boolean;
     hasAlarm: boolean;
     /** In bytes. */
@@ -49,7 +49,7 @@ export interface Source {
 
 export const WITH_CONFIG_KEYS = "To migrate it with config keys, see docs/migration.md, 'From other sources'.";
 
-/** Each field ends with a NUL, as the variables do. */
+/** Prints the password, certificate, key, number of flags and environment. Each field ends with a NUL, as the variables do. */
 const READ_POD = `show() { cat "$1" 2>/dev/null; printf '\\0'; }
 show "$ETCD_ROOT_PASSWORD_FILE"
 show "$ETCD_CERT_FILE"
@@ -109,7 +109,6 @@ export async function readOldPod(
     };
 }
 
-/** Access to the first old member that has a quorum. */
 export async function findOldAccess(old: Cluster): Promise<Access> {
     let cause = "the StatefulSet is scaled to 0";
     for (const pod of podNames(await readStatefulSet(old))) {

@@ -1,4 +1,4 @@
-/** The migration ends with the removal of the chart, which may take the new members' StorageClass along. */
+/** The migration ends with the removal of the chart, which may also delete the new members' StorageClass. */
 import type { KubernetesObject } from "@kubernetes/client-node";
 
 import { printable } from "../support/output";
@@ -17,7 +17,7 @@ function releaseOf({ metadata }: KubernetesObject): string | undefined {
 const EFFECT =
     "If the release's removal deletes that class or its provisioner, no member can get a new volume. Remove only etcd from the release, or use another storageClass.";
 
-/** A warning, unless the class is known to be no part of the chart's release. */
+/** Returns a warning, unless the class is known to be no part of the chart's release. */
 export async function checkStorageClass({ cluster, statefulSet }: Source, name?: string): Promise<string | undefined> {
     if (name === undefined) {
         return undefined;

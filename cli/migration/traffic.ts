@@ -35,7 +35,7 @@ export function trafficBetween(before: string, after: string): Traffic {
     };
 }
 
-/** Undefined if a member cannot be asked. */
+/** Samples the old members' traffic. Undefined if a member does not answer. */
 export async function measureTraffic(old: Cluster): Promise<Traffic | undefined> {
     const measure = async (pod: string): Promise<Traffic> => {
         const access = await readOldPod(old, pod);

@@ -25,10 +25,9 @@ export interface Access {
 const STALL_MS = 60_000;
 const READ_LOGIN = `. /scripts/lib/env.sh && echo "$LOCAL_CLIENT_PORT" && cat "$PASSWORD_FILE"`;
 
-/** The API server has identified the pod, and its certificate need not name localhost. */
+/** Skips the certificate check: the API server has identified the pod, and its certificate need not name localhost. */
 const tlsOptions = ({ tls }: Access) => tls && { ...tls, rejectUnauthorized: false };
 
-/** Access to a new member that has a quorum. */
 export async function readOwnAccess({ cluster, members }: View): Promise<Access> {
     const pod = members.find(({ report }) => report?.hasQuorum)?.name;
     if (pod === undefined) {
@@ -74,7 +73,7 @@ export function fetchMetrics(access: Access, { url }: Connection): Promise<strin
     });
 }
 
-/** The file exists only once its hash has been checked. */
+/** Saves a snapshot. The file gets its name only once its hash has been checked. */
 export async function downloadSnapshot(etcd: Connection, file: string): Promise<Snapshot> {
     // After this read, the member has every acknowledged write.
     await etcd.position();

@@ -19,7 +19,7 @@ export function validateSettings(
         key,
         typeof value === "object" ? JSON.stringify(value) : value?.toString(),
     ]);
-    // The config also has the keys of providers. The preview reports one of ours that is misspelled.
+    // The config also has the providers' keys, so unknown keys are skipped. The preview reports a misspelled setting.
     const chosen = KEYS.filter((key) => own[key] !== undefined).map((key) => [key, own[key]]);
     const args = argsOfConfig(Object.fromEntries([...texts, ...chosen]) as OwnSettings) as PlainArgs;
     if (typeof (args.etcdFlags ?? {}) === "object") {

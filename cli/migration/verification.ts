@@ -15,7 +15,6 @@ export class OutdatedCopy extends Error {}
 
 const NOT_A_COPY = "the new members have data that this command did not copy.";
 
-/** Runs `work` on the keys that differ between the source and its copy. */
 export async function withDifferences<T>(
     migration: Migration,
     work: (differences: Differences, source: Connection, target: Connection) => T | Promise<T>,
@@ -33,8 +32,8 @@ export async function withDifferences<T>(
 }
 
 /**
- * The snapshot's hash covers its keys and values, so a key that the copy lacks was deleted there. This checks that the source has
- * nothing newer, and repeats its deletions. Applications may have moved already, to end the outage.
+ * Checks that the source has nothing newer than the copy, and repeats its deletions. The snapshot's hash covers its content, so a
+ * key that the copy lacks was deleted on the copy. Applications may have moved already, to end the outage.
  */
 export async function verifyCopy(migration: Migration): Promise<string[]> {
     const { state } = await readView(migration.cluster);
@@ -71,7 +70,7 @@ export interface LateChanges {
     losesWrites: boolean;
 }
 
-/** The changes during the pause. */
+/** Finds the source's changes while the migration was paused. */
 export const findLateChanges = (migration: Migration): Promise<LateChanges> =>
     withDifferences(migration, async (differences, source) => {
         const { deleted, expired, lost } = await classifyChanges(migration, differences, source);
@@ -94,7 +93,7 @@ interface Changes {
     lost: string[];
 }
 
-/** A lease ends on the source when its application moves. So its keys stay in the copy, where they expire unless it is renewed. */
+/** A lease expires on the source when its application moves. So its keys stay in the copy, where they expire unless it is renewed. */
 async function classifyChanges(
     { progress }: Migration,
     { writtenOnOld, deletedOnOld }: Differences,
@@ -102,7 +101,7 @@ async function classifyChanges(
 ): Promise<Changes> {
     const ended = await findEndedLeases(source, deletedOnOld);
     const { authRevision, enabled } = await source.call("Auth/AuthStatus");
-    // Enabling auth does not raise its revision. Version 0.4.0 records only that.
+    // Enabling auth does not raise the auth revision. Version 0.4.0 records only the revision.
     const { authRevision: frozenRevision, hasAuth = enabled } = progress.frozen!;
     return {
         deleted: deletedOnOld.filter(({ lease }) => !ended.has(lease)),

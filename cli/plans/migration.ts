@@ -18,7 +18,7 @@ export interface MigrationPlan extends Plan {
     /** Whether `rootPassword` is to be the source's. */
     copiesPassword: boolean;
     notCarriedOver: string[];
-    /** That of the new members, unless it is the default. */
+    /** The new members' StorageClass, unless it is the default. */
     storageClass?: string;
 }
 
@@ -28,7 +28,7 @@ interface Target {
     stackFlag?: string;
 }
 
-/** Rough figures for the plan. The data passes through this machine, and then goes to each member. */
+/** Rough figures for the plan's estimate. The data passes through the user's machine, and then goes to each member. */
 const COPY_MINUTES = 2;
 const COPY_BYTES_PER_MINUTE = 250e6;
 

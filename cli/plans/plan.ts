@@ -1,6 +1,6 @@
 /**
- * A command that changes something gathers a view, computes a plan from it, has the plan confirmed, and applies it. The other
- * files here compute the plans. They are pure, and throw a Refusal if there is no safe one.
+ * A command that changes something reads a view, computes a plan from it, has the plan confirmed, and applies it. The
+ * functions that compute a plan are pure, and throw a Refusal if there is no safe one.
  */
 import { createInterface } from "readline/promises";
 import { isDeepStrictEqual } from "util";
@@ -36,19 +36,18 @@ export interface Step {
     /** The UIDs that the step is for. */
     pod?: string;
     claim?: string;
-    /** The backup, point, revision or request that it uses. */
+    /** The backup, point, revision or request that the step uses. */
     source?: string;
-    /** The ID of the cluster whose data it replaces. */
+    /** The ID of the cluster whose data the step replaces. */
     clusterId?: string;
 }
 
 export interface Plan {
-    /** The plan in sentences. */
     text: string[];
     steps: Step[];
-    /** What the user accepts by confirming it, beyond the steps. */
+    /** What the user accepts by confirming the plan, in addition to the steps. */
     risks: ("outage" | "data-loss")[];
-    /** It is carried out without a question. */
+    /** A harmless plan needs no confirmation. */
     isHarmless?: boolean;
 }
 
@@ -91,7 +90,7 @@ export async function carryOut(
     return code;
 }
 
-/** A confirmation is for one plan. `current` was computed again, just before the change. */
+/** Refuses if `current`, computed just before the change, has other steps or more risks than the confirmed plan. */
 export function refuseIfChanged(confirmed: Plan, current: Plan): void {
     const isRiskier = current.risks.some((risk) => !confirmed.risks.includes(risk));
     if (isRiskier || !isDeepStrictEqual(confirmed.steps, current.steps)) {
@@ -99,7 +98,7 @@ export function refuseIfChanged(confirmed: Plan, current: Plan): void {
     }
 }
 
-/** The answer is empty if standard input ends first. */
+/** Prompts the user. The answer is empty if standard input ends first. */
 async function ask(question: string): Promise<string> {
     const terminal = createInterface({ input: process.stdin, output: process.stderr });
     const closed = new Promise<string>((resolve) => terminal.once("close", () => setImmediate(resolve, "")));

@@ -24,15 +24,15 @@ import { refuseUnlessFitting } from "./space";
 
 export interface RecoveryOptions extends SafetyOptions {
     member?: number;
-    /** The members whose volumes are lost for good. */
+    /** The members whose volumes are permanently lost. */
     replace?: number[];
 }
 
 export const RECOVER = "recover";
 
-/** These look like a lost quorum, but their remedies lose nothing. */
+/** These findings look like a lost quorum, but their remedies lose nothing. */
 const HARMLESS = ["certificate-refused", "scaled-down-too-far", "scaled-to-zero"];
-/** The data of such a member is intact, but its etcd cannot report how new it is. */
+/** With these findings, a member's data is intact, but its etcd cannot report how new the data is. */
 const REPAIRABLE = ["out-of-memory", "volume-full", "bad-flag", "wrong-version"];
 
 const joinNames = (members: Member[]): string => members.map(({ name }) => name).join(" and ");
@@ -61,7 +61,7 @@ function refuseUnlessSupported(view: View, manual: string): void {
     }
 }
 
-/** A pod that refuses its volume carries out no request. */
+/** Refuses if a member's volume belongs to another cluster, because its pod then ignores every request. */
 function refuseForeignVolumes(view: View, members: Member[]): void {
     const member = members.find((each) => memberReason(each).code === "refused-other-cluster");
     if (member) {
@@ -70,7 +70,7 @@ function refuseForeignVolumes(view: View, members: Member[]): void {
     }
 }
 
-/** Completes a plan with the volumes that --replace names, and with any other request that it ends. */
+/** Completes a plan with the volumes that --replace names, and with any other request that the plan cancels. */
 function completed(view: View, { replace = [] }: RecoveryOptions, text: string[], steps: Step[]): Plan {
     const named = replace.map((ordinal) => memberAt(view, ordinal));
     const ready = named.filter((member) => byState(member, { serving: false, down: false, unknown: member.isReady }));
@@ -116,10 +116,10 @@ export function resumable(view: View, purpose: string, { member }: RecoveryOptio
 const isSameCommand = (request: Request, purpose: string): boolean =>
     [request.purpose, exactPurpose(request)].includes(purpose);
 
-/** After that long, the user does not mean the earlier restore. */
+/** After this time, the same command means a new restore, not the cleanup of the earlier one. */
 const CLEANUP_SECONDS = 7200;
 
-/** The same restore, if it has replaced the data a short while ago, and its command did not get to clean up. */
+/** The request of the same restore, if it has replaced the data recently and its command did not clean up. */
 export function awaitsCleanup(view: View, purpose: string): Request | undefined {
     const request = findRequest(view);
     const isRecent = request && isCompleted(view, request) && !hasExpired(view, request, CLEANUP_SECONDS);
@@ -133,7 +133,7 @@ export function awaitsCleanup(view: View, purpose: string): Request | undefined 
     return isStarting || hasQuorum(view) ? request : undefined;
 }
 
-/** Once all members have rejoined, "latest" or "10m" asks for a new restore, because it means other data by now. */
+/** The restore to clean up after. Once all members have rejoined, "latest" or "10m" means other data, and so a new restore. */
 function unfinishedRestore(view: View, purpose: string): Request | undefined {
     const [, kind, selector = ""] = /^restore (?:(backup|archive):)?(.*)/s.exec(purpose) ?? [];
     const isMoving =
@@ -222,11 +222,11 @@ export interface Source {
     name: string;
     text: string;
     isFile: boolean;
-    /** In bytes. That of a point is known only after its replay. */
+    /** In bytes. A point's size is known only after its replay. */
     size?: number;
 }
 
-/** What can be refused before the store is read. Returns whether the restore is a rollback. */
+/** Runs the checks that do not need the store. Returns whether the restore is a rollback. */
 export function checkRestore(view: View, isFile: boolean): boolean {
     const { names } = view.cluster;
     const isRollback = hasQuorum(view);

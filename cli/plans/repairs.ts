@@ -26,7 +26,7 @@ export function leaderLast({ members }: Pick<View, "members">): Member[] {
     return [...members].sort((a, b) => leads(a) - leads(b) || b.ordinal - a.ordinal);
 }
 
-/** A member that is down may always be repaired: whatever else is under way is probably waiting for it. */
+/** Refuses during a recovery or a Job that takes no lock, unless the member is down: that work is probably waiting for its repair. */
 export function refuseIfBusy(view: View, member: Member): void {
     const job = findUnlockedJob(view);
     const activity = job ? `Job ${job}` : findPendingRequest(view) && "a recovery or restore";
@@ -66,7 +66,7 @@ function everyMember(view: View): Member[] {
     return leaderLast(view);
 }
 
-/** Whether a restart of this member may interrupt service. Throws if it is not even worth a question. */
+/** Whether a restart of this member may interrupt service. Throws if no confirmation could make the restart acceptable. */
 function restartInterrupts(view: View, member: Member): boolean {
     const etcdImage = (spec?: { containers: { name: string; image?: string }[] }) =>
         spec?.containers.find(({ name }) => name === CONTAINER)?.image;
@@ -97,7 +97,7 @@ function restartInterrupts(view: View, member: Member): boolean {
     return byState(member, { serving: true, unknown: true, down: false });
 }
 
-/** Under alarm CORRUPT, the view must have the hashes. */
+/** Plans `member replace`. Under alarm CORRUPT, the view must have the hashes. */
 export function planReplacement(view: View, ordinal: number): Plan {
     const member = memberAt(view, ordinal);
     const { name } = member;

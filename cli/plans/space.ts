@@ -6,10 +6,10 @@ import type { Member, View } from "../cluster/view";
 import { Refusal } from "../support/errors";
 import { formatSize } from "../support/output";
 
-/** Beside old data, whose WAL files later make space for the new ones. */
+/** The margin on a volume with old data, whose WAL files later free the space for the new ones. */
 const MARGIN_BYTES = 16 * 2 ** 20;
 
-/** A snapshot file is unpacked on the volume, whereas a backup arrives unpacked. */
+/** Refuses unless the restore fits. A snapshot file needs twice its size, because it is unpacked on the volume; a backup arrives unpacked. */
 export function refuseUnlessFitting(view: View, { name, report, claim }: Member, size: number, isFile: boolean): void {
     const desired = parseQuantity(view.statefulSet?.metadata?.annotations?.[STORAGE_SIZE] ?? "0") ?? 0;
     const willExpand = !isFile && desired > (parseQuantity(claim?.status?.capacity?.storage ?? "0") ?? 0);

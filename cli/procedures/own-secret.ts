@@ -17,7 +17,6 @@ ETCDCTL_PASSWORD=$(cat) && [ "$ETCDCTL_PASSWORD" = "$(cat "$PASSWORD_FILE")" ] |
 export ETCDCTL_PASSWORD ETCDCTL_USER=root
 sh ${ETCDCTL} user get root`;
 
-/** The name of the Secret that `rootPasswordSecret` names, if it is set. */
 export function findOwnSecret({ cluster, statefulSet }: View): string | undefined {
     const volume = statefulSet?.spec?.template.spec?.volumes?.find(({ name }) => name === "root-password");
     return volume?.secret?.secretName === cluster.names.rootPasswordSecret ? undefined : volume?.secret?.secretName;
@@ -41,7 +40,7 @@ export async function rotateOwnSecret(view: View, name: string, options: SafetyO
             }
             say("- waiting a minute or two, until every member has the new password");
             await awaitView(cluster, "the new password", (current) => hasPassword(current, secret.data![key]!));
-            // It fails if someone else has changed the Secret meanwhile.
+            // The write fails if another client has changed the Secret meanwhile.
             delete secret.data!.previous;
             await cluster.write(secret);
             return {

@@ -11,7 +11,7 @@ export type Settings = PublishedSettings & { isRotating?: boolean };
 export interface Step {
     /** What the update does, as a sentence. */
     effect: string;
-    /** What must be done before it. The procedure pauses for that. */
+    /** What the user must do before the update. The procedure pauses for it. */
     first?: string;
     settings: Settings;
     isLast?: boolean;
@@ -20,19 +20,18 @@ export interface Step {
 export interface Procedure {
     /** A procedure may take over from an unfinished one with the same subject, to correct or revert it. */
     subject: string;
-    /** The words that run it. */
+    /** The arguments of `etcd-cluster` that run the procedure. */
     command: string;
     /** Identifies the result, however the command spells it. */
     goal?(settings: Settings): string;
     /** What the user must know before the first step. */
     warning?: string;
-    /** Undefined if nothing is left to do. */
     next(settings: Settings, cluster: Cluster): Step | undefined;
     /** The keys that `writeSecrets` may change. */
     secretKeys?: string[];
-    /** For secrets, which `Settings` does not hold. Returns more arguments for `pulumi up`. It must be safe to repeat. */
+    /** Writes the secrets, which `Settings` does not hold. Returns more arguments for `pulumi up`. It must be safe to repeat. */
     writeSecrets?(stack: Stack, settings: Settings, cluster: Cluster): Promise<string[]>;
-    /** Describes their changes to someone who edits a program. */
+    /** Describes the changes to the secrets, for a user who edits a program. */
     describeSecrets?(settings: Settings, cluster: Cluster): string[];
 }
 

@@ -32,7 +32,7 @@ export const PASSWORD_ROTATION: Procedure = {
         const inSecret = (await readPasswords(cluster, cluster.names.rootPasswordSecret))[PASSWORD_KEY];
         // The Secret is missing only while an update replaces it, and by then the config has the previous password.
         const previous = previousRootPassword ?? inSecret!;
-        // Once the Secret has a new password, etcd may have it too, so there must never be another.
+        // Once the Secret has a new password, etcd may have it too, so no further password may be generated.
         const isUnchanged = (inSecret ?? previous) === previous;
         if (!isRotating) {
             if (isUnchanged && rootPassword !== undefined && rootPassword !== previous) {

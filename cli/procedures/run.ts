@@ -12,7 +12,7 @@ import type { Stack } from "../stack/stack";
 
 export const PROGRESS_KEY = "stack:procedure";
 
-/** It is written before the step's settings are. */
+/** The record of a procedure in the stack's config. It is written before the step's settings are. */
 interface Progress {
     subject: string;
     command: string;
@@ -114,7 +114,7 @@ async function prepare({ stack }: Run, progress?: Progress): Promise<void> {
     }
 }
 
-/** If the preview refuses the step, the config returns to what it was. */
+/** Writes, previews and applies a step. If the preview fails, the config is reverted. */
 async function take(run: Run, from: Settings, step: Step, before?: Progress): Promise<Progress> {
     const { stack, procedure } = run;
     const { subject, command } = procedure;
@@ -160,7 +160,7 @@ async function write({ cluster, stack, procedure }: Run, from: Settings, to: Set
     return (await procedure.writeSecrets?.(stack, to, cluster)) ?? [];
 }
 
-/** Without the values of secrets, because it is stored as plain text. */
+/** A digest of the config. It omits the values of secrets, because it is stored as plain text. */
 async function readConfigDigest(stack: Stack): Promise<string> {
     const entries = Object.entries(await stack.config()).filter(([key, value]) => key !== PROGRESS_KEY && value);
     return createHash("sha256").update(JSON.stringify(entries.sort())).digest("hex").slice(0, 16);

@@ -1,4 +1,4 @@
-/** The steps between two sources of certificates: the old one, prepare, switch, the new one. They can be taken in either direction. */
+/** The steps between two sources of certificates: the old one, prepare, switch, the new one. They work in either direction. */
 import { CONTAINER } from "../../components/etcd-cluster/names";
 import type { EtcdTls, EtcdTlsStage } from "../../components/etcd-cluster/tls/args";
 import type { Cluster } from "../cluster/cluster";

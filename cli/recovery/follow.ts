@@ -33,7 +33,7 @@ export function resume(view: View, request: Request, options: RecoveryOptions): 
     const plan = planContinuation(view, request, options);
     const alreadyDone = isCompleted(view, request);
     return carryOut(view.cluster, options, plan, async () => {
-        // A restore that has begun cannot be given up, so it gets a new Job if it has lost its own.
+        // A restore that has begun cannot be abandoned, so it gets a new Job if its own has failed or is gone.
         const current = await readView(view.cluster);
         const job = findRestoreJob(current, request);
         if (
@@ -87,7 +87,7 @@ export async function follow(cluster: Cluster, request: Request, plan: Plan, alr
     };
 }
 
-/** Restores the safety backup. Undefined if its Job is gone, or a later backup has replaced its record. */
+/** The command that restores the safety backup. Undefined if its Job is gone, or a later backup has replaced its record. */
 function undoCommand(view: View): string | undefined {
     const { cluster } = view;
     const { proven = "", "proven-run": run } = findObject(view, "ConfigMap", cluster.names.backup)?.data ?? {};
@@ -96,7 +96,7 @@ function undoCommand(view: View): string | undefined {
     return isSafetyBackup && name ? cluster.command(`restore backup:${name}`) : undefined;
 }
 
-/** A member that answers needs no new volume: it quarantines its data and joins by itself. */
+/** Deletes a volume that --replace names, unless its member answers. That member quarantines its data and joins by itself. */
 const replaceLostVolume = (cluster: Cluster, { member: name, claim }: Step): Promise<void> =>
     disrupt(cluster, `--replace ${name}`, (view) => {
         const member = memberNamed(view, name!);

@@ -2,7 +2,7 @@
  * The ConfigMap through which this command requests a recovery. Members only read it, and Pulumi does not know it.
  *
  * A request counts only while Pulumi's request ConfigMap keeps the resourceVersion in `valid-for`. Versions never return, so a
- * request that Pulumi has superseded stays dead. In the other direction, `supersedes` hides Pulumi's request for good.
+ * request that Pulumi has superseded never counts again. In the other direction, `supersedes` permanently hides Pulumi's request.
  */
 import { randomBytes } from "crypto";
 
@@ -16,7 +16,7 @@ import { printable } from "../support/output";
 export interface Request {
     /** "ORDINAL NONCE" or "ORDINAL NONCE FILE"; see scripts/lib/request.sh. */
     request: string;
-    /** What the user asked for. The same command continues this request instead of making another. */
+    /** What the user asked for. The same command continues this request instead of creating another. */
     purpose: string;
     /** The backup to restore, and the confirmation if that is a rollback. */
     backup?: string;
@@ -25,7 +25,7 @@ export interface Request {
     file?: string;
     /** Set if `backup` names a point of the continuous backups. */
     replays?: "yes";
-    /** The Unix time by which it must have begun. The member or the restore Job checks that too. */
+    /** The Unix time by which the recovery must have begun. The member or the restore Job checks it too. */
     expires?: string;
 }
 
@@ -64,7 +64,7 @@ export function findRestoreJob(view: View, { request }: Request): V1Job | undefi
     return job?.metadata?.annotations?.[REQUEST] === request ? job : undefined;
 }
 
-/** This command's request, if it may still replace the data. One for a backup does nothing without its Job. */
+/** This command's request, if it may still replace the data. A request for a backup does nothing without its Job. */
 export function findPendingRequest(view: View): Request | undefined {
     const request = findRequest(view);
     if (!request || isCompleted(view, request)) {
@@ -77,7 +77,7 @@ export function findPendingRequest(view: View): Request | undefined {
     return hasBegun(view, request) || hasRunningJob || (hasSource && !isRefused(view, request)) ? request : undefined;
 }
 
-/** The purpose with the name of its source, because "latest" and "2 hours ago" soon mean another one. */
+/** The request's purpose with the name of its source, because "latest" and "2 hours ago" soon mean another source. */
 export const exactPurpose = ({ purpose, backup, replays }: Request): string =>
     backup === undefined ? purpose : `restore ${replays ? "archive" : "backup"}:${backup}`;
 
@@ -88,11 +88,11 @@ export const describeRequest = (request: Request): string =>
             : `a recovery from the data of member ${requestedOrdinal(request)}`,
     );
 
-/** Fails if someone else has made a request since the view was read. The view must have the report of a pod. */
+/** Writes the request. Fails if another was written since the view was read. The view must have the report of a pod. */
 export async function makeRequest(view: View, request: Request): Promise<void> {
     const pulumis = pulumiRequestMap(view)!;
     const supersedes = pulumis.metadata?.annotations?.[RECOVER_FROM] ?? "";
-    // Earlier pods would carry it out at any time, so it must stay visible as pending.
+    // Pods of earlier versions ignore the expiry, so their request gets none and stays visible as pending.
     const expiry = expiresRequests(view) && { expires: String(clusterTime(view)! + EXPIRY_SECONDS) };
     await write(view, { ...request, ...expiry, supersedes, "valid-for": pulumis.metadata!.resourceVersion! });
 }
@@ -100,7 +100,7 @@ export async function makeRequest(view: View, request: Request): Promise<void> {
 export async function withdraw(view: View, { request }: Request): Promise<void> {
     const data = commandRequestMap(view)?.data;
     if (data?.request === request) {
-        // After a conflict, another command has withdrawn or replaced it.
+        // A conflict means that another command has withdrawn or replaced the request.
         await write(view, { ...data, "valid-for": WITHDRAWN }).catch((error: Error) => {
             if (!error.message.includes("(Conflict)")) {
                 throw error;

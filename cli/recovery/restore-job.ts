@@ -11,7 +11,7 @@ import { ownedBy, REQUEST, type Request } from "./request";
 /** Removes a finished Job whose command was killed. */
 const TTL_SECONDS = 3600;
 
-/** It is created suspended, so that its pod never starts without its permissions. If this is killed, the Job never runs. */
+/** Creates the Job suspended, so that its pod never starts without its permissions. If the command is killed, the Job never runs. */
 export async function startRestoreJob(view: View, request: Request): Promise<void> {
     const { cluster } = view;
     const { restoreNow: name, restoreTemplate, replayTemplate, safetyNow, safetyTemplate } = cluster.names;
@@ -65,7 +65,7 @@ function copyJobTemplate(view: View, template: string, name: string, values: Rec
     return { apiVersion: "batch/v1", kind: "Job", metadata: { name, labels: job.metadata!.labels }, spec };
 }
 
-/** The pod goes first, because it needs its permissions to let client writes resume. */
+/** Deletes the Job's pod before its permissions, which the pod needs to let client writes resume. */
 export async function deleteRestoreJob({ kubectl, names }: Cluster): Promise<void> {
     const { restoreNow: name, safetyNow } = names;
     await kubectl.run(["patch", "job", name, "--type=merge", '--patch={"spec":{"suspend":true}}']);
@@ -75,7 +75,7 @@ export async function deleteRestoreJob({ kubectl, names }: Cluster): Promise<voi
     await remove(`job/${name}`, `job/${safetyNow}`, `rolebinding/${name}`, `serviceaccount/${name}`);
 }
 
-/** What the Job has logged so far, without timestamps and without its guess at the outcome. */
+/** What the restore Job has logged so far, without timestamps and without its guess at the outcome. */
 export async function fetchRestoreProgress({ kubectl, names }: Cluster): Promise<string[]> {
     const { stdout } = await kubectl.run([
         "logs",

@@ -20,13 +20,13 @@ export interface Location extends Place {
     isConfigured: boolean;
     /** The options that limit a printed Pulumi command to this cluster. */
     targets?: string;
-    /** The values that the program passes as arguments. The state does not have them. */
+    /** The values that the program passes to `etcdStack` as arguments. Only a preview shows them. */
     args?: Description["args"];
 }
 
 const NEEDS_PASSPHRASE = "If the stack has a passphrase, set PULUMI_CONFIG_PASSPHRASE.";
 
-/** `--name` and `-n` choose among several clusters. */
+/** `--name` and `-n` choose among several clusters in the state. */
 export async function locateInState(stack: Stack, state: State, { name, namespace }: Selection): Promise<Location> {
     const all = state.components.filter((each) => state.placeOf(each));
     if (all.length === 0) {
@@ -81,7 +81,7 @@ async function locateComponent(stack: Stack, state: State, component: Resource):
     };
 }
 
-/** The config may be newer than the state. Undefined if it selects no cluster, as in a clone that lacks the stack's file. */
+/** The provider's settings in the config, which may be newer than the state. Undefined in a clone that lacks the stack's file. */
 async function readProviderConfig(stack: Stack): Promise<ProviderSettings | undefined> {
     const keys = ["kubernetes:kubeconfig", "kubernetes:context", "kubernetes:cluster"];
     const visible = await stack.config();
@@ -129,13 +129,13 @@ export async function openStack(name?: string): Promise<{ stack: Stack; state: S
     return Project.find() && (name === undefined ? open().catch(tolerate) : open());
 }
 
-/** Only a hint for when Pulumi cannot say, because a program may call the function in another file. */
+/** Guesses whether the program calls `etcdStack`, for when Pulumi fails. It misses a call in another file than index.ts. */
 export function seemsConfigured(directory?: string): boolean {
     const program = path.join(Project.find(directory)?.directory ?? ".", "index.ts");
     return fs.existsSync(program) && fs.readFileSync(program, "utf8").includes("etcdStack");
 }
 
-/** The steps for a program without `etcdStack` are printed, which needs no Pulumi. */
+/** Ignores a Pulumi error unless the program seems to call `etcdStack`. Other programs only get printed steps, which need no Pulumi. */
 function tolerate(error: Error): undefined {
     if (seemsConfigured()) {
         throw error;

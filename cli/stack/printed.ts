@@ -1,11 +1,11 @@
-/** Adapts the Pulumi commands in a message to one stack. Some come from the pods, which know nothing about the stack. */
+/** Adapts the Pulumi commands in a message to one stack. Some messages come from the pods, which do not know the stack. */
 import { OWN_TARGETS } from "../../components/etcd-cluster/names";
 import { quoted } from "../support/output";
 import type { Location } from "./location";
 
 const CONFIG_KEY = /\b(pulumi config (?:set|rm)(?: --(?:path|plaintext|secret))* '?)(\w+)\b(?!:)/g;
 
-/** A sentence such as "pulumi up failed" is no command. */
+/** Matches a Pulumi command, but not a sentence such as "pulumi up failed". */
 const COMMAND =
     /\bpulumi (config (set|rm)(?= )|stack output|cancel)|(?<=&& |: |\b[Rr]un |with )pulumi up\b|^pulumi up(?=$| -)/g;
 

@@ -1,4 +1,4 @@
-/** Leads kubectl to the Kubernetes cluster of a stack's provider. */
+/** Points kubectl at the Kubernetes cluster of a stack's provider. */
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";

@@ -1,10 +1,10 @@
-/** What a procedure checks in a program that has arguments or resources of its own. */
+/** The checks of a procedure in a program that has arguments or resources of its own. */
 import { Refusal } from "../support/errors";
 import { quoted } from "../support/output";
 import type { Stack } from "./stack";
 import { targetArguments, type Resource } from "./state";
 
-/** `paths` are all that the procedure will change. `command` runs it. */
+/** Refuses if the program overrides one of the config `paths` that a procedure will change. `command` runs that procedure. */
 export function refuseArguments({ layout }: Stack, paths: string[], command: string): void {
     const keys = (layout.argumentKeys ?? []).filter((key) => paths.some((path) => path.split(/[.[]/)[0] === key));
     if (keys.length > 0) {
@@ -19,7 +19,7 @@ const updateOf = (stack: Stack, resources: Resource[]): string =>
 
 const listOf = (resources: Resource[]): string => resources.map(({ urn }) => `\n  ${urn}`).join("");
 
-/** A procedure's update runs the whole program without a question. Only a resource that uses the cluster may be replaced by it. */
+/** A procedure's update runs the whole program unconfirmed. It may delete no other resource, and replace only the cluster's dependents. */
 export async function refuseOtherDeletions(stack: Stack): Promise<void> {
     const { configured, others, dependents } = await stack.state();
     if (others.length === 0) {
@@ -53,7 +53,7 @@ export async function refuseOtherDeletions(stack: Stack): Promise<void> {
     );
 }
 
-/** Pulumi destroys the component only together with the resources that use it. */
+/** Refuses if other resources depend on the component, because Pulumi would destroy it only together with them. */
 export async function refuseDependents(stack: Stack): Promise<void> {
     const { dependents } = await stack.state();
     if (dependents.length > 0) {

@@ -1,4 +1,4 @@
-/** Runs the user's Pulumi CLI on a stack. Whatever unprotects, destroys or refreshes is limited to the component of `etcdStack`. */
+/** Runs the user's Pulumi CLI on a stack. Unprotect, destroy and refresh are limited to the component of `etcdStack`. */
 import { spawn } from "child_process";
 import * as fs from "fs";
 import * as os from "os";
@@ -23,7 +23,7 @@ export class Stack {
         private readonly otherConfigFile?: string,
     ) {}
 
-    /** Without a name, it is the stack that is selected now, whatever another terminal selects later. */
+    /** Without a name, pins the stack that is selected now, because another terminal may change the selection. */
     static async select(name?: string): Promise<Stack> {
         return new Stack(
             name ?? (await new Stack().read(["stack", "--show-name", "--fully-qualify-stack-names"])).trim(),
@@ -52,7 +52,7 @@ export class Stack {
         }
     }
 
-    /** Asks for the secrets only if they locate a cluster, because that may need a passphrase. Without it, they stay encrypted. */
+    /** Decrypts the state only if a secret locates a cluster, because that may need a passphrase. If that fails, the secrets stay encrypted. */
     async state(): Promise<State> {
         const state = new State(await this.read(["stack", "export"]));
         const decrypted = state.needsSecrets ? await this.run(["stack", "export", "--show-secrets"]) : undefined;
@@ -64,12 +64,11 @@ export class Stack {
         return (await this.state()).pin?.cluster;
     }
 
-    /** Undefined if no update has created the configured cluster. */
     async place(): Promise<Place | undefined> {
         return (await this.state()).placeOf();
     }
 
-    /** The values that are set. The settings have no prefix, and all other keys keep theirs. */
+    /** The config values that are set. The settings' keys lose their prefix, and all other keys keep theirs. */
     async config(...flags: string[]): Promise<Record<string, string | undefined>> {
         const all = JSON.parse(await this.read(["config", "--json", ...flags])) as Record<string, { value?: string }>;
         const prefix = this.fullKey("");
@@ -79,7 +78,7 @@ export class Stack {
         );
     }
 
-    /** Removes each path first, so that no old item of a list or map remains. */
+    /** Changes the config. It removes each path first, so that no old item of a list or map remains. */
     async change(changes: Change[]): Promise<void> {
         const values = changes.flatMap(([where, value]) => leaves(this.fullKey(where), value));
         if (changes.length > 0) {
@@ -90,7 +89,7 @@ export class Stack {
         }
     }
 
-    /** The value goes through standard input, so it is in no process's arguments. */
+    /** Sets a config key. The value goes through standard input, so it is in no process's arguments. */
     async set(key: string, value: string, kind: "secret" | "plaintext"): Promise<void> {
         await this.read(["config", "set", `--${kind}`, this.fullKey(key)], value);
     }
@@ -103,7 +102,7 @@ export class Stack {
     async up(flags: string[]): Promise<boolean> {
         const args = this.withStackFlags(["up", "--yes", "--skip-preview", "--suppress-outputs", ...flags]);
         const update = spawn("pulumi", args, { stdio: ["ignore", process.stderr, process.stderr] });
-        // The update of a copy would hold the stack's lock while it waits for a snapshot that never comes.
+        // An orphaned update of `migrate from` would hold the stack's lock while it waits for a snapshot that never comes.
         interruptIfOrphaned(update);
         return (await waitForExit(update)) === 0;
     }
@@ -115,7 +114,7 @@ export class Stack {
         }
     }
 
-    /** If the program declares nothing else, the stack ends up empty. Pulumi refuses if another resource uses the component. */
+    /** Destroys the component, or the whole stack if it has nothing else. Pulumi refuses if another resource uses the component. */
     async destroy(): Promise<void> {
         const state = await this.state();
         const command = ["destroy", "--yes", "--skip-preview"];
@@ -126,7 +125,7 @@ export class Stack {
         }
     }
 
-    /** Also proves that no other update is running. Removes a lock only if its process on this machine has ended. */
+    /** Refreshes the component, and fails if another update is running. Removes a lock only if its local process has exited. */
     async refresh(): Promise<void> {
         // Without a target, Pulumi would refresh everything. The pattern matches only the stack itself.
         const targets = ["--target", "**::pulumi:pulumi:Stack::**", ...targetArguments((await this.state()).own())];
@@ -164,7 +163,7 @@ export class Stack {
     }
 }
 
-/** Whether Pulumi's error lists locks, and only such of ended processes. Only self-managed backends name the process. */
+/** Whether Pulumi's error lists locks, and all their processes have exited. Only self-managed backends name the process. */
 export function isAbandoned(error: string): boolean {
     const locks = [...error.matchAll(/created by \S*@(\S+) \(pid (\d+)\)/g)];
     return locks.length > 0 && locks.every(([, host, pid]) => host === os.hostname() && hasEnded(Number(pid)));

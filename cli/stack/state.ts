@@ -1,9 +1,9 @@
-/** Finds the etcd clusters in a stack's state, and tells their resources from the program's others. */
+/** Finds the etcd clusters in a stack's state, and separates their resources from the program's others. */
 import { COMPONENT_TYPE, namesOf, OWN_URNS } from "../../components/etcd-cluster/names";
 import { PIN_TYPE, RESOURCE_NAME, type ConfigLayout } from "../../stacks/records";
 import { quoted } from "../support/output";
 
-/** A value that is still encrypted is null. */
+/** A resource in an exported state. A value that is still encrypted is null. */
 export interface Resource {
     urn: string;
     type: string;
@@ -84,7 +84,7 @@ export class State {
         return { name, namespace, uid: clusterState?.outputs?.metadata?.uid };
     }
 
-    /** Undefined until the component has a Kubernetes object. */
+    /** The provider of the component's Kubernetes objects. Undefined until it has one. */
     providerOf(component: Resource): Resource | undefined {
         const reference = this.own(component).find(({ type }) => type.startsWith("kubernetes:"))?.provider;
         return this.resources.find(({ urn, id }) => `${urn}::${id}` === reference);

@@ -5,7 +5,7 @@ import { millisecondsIn } from "../../components/etcd-cluster/config/spelling/du
 import type { Cluster, Selection } from "../cluster/cluster";
 import { selectCluster } from "../cluster/select";
 
-/** Takes a number, or a pod's name. */
+/** Parses a member's ordinal from a number or a pod's name. */
 export function ordinal(text: string): number {
     const digits = /^(?:[a-z0-9][a-z0-9-]*-)?(\d)$/.exec(text.trim())?.[1];
     if (digits === undefined) {

@@ -26,10 +26,10 @@ export class Refusal extends Error {
 
 export class UsageError extends Error {}
 
-/** No such cluster exists. That is an answer for `status`, and a wrong command line for the other commands. */
+/** The cluster does not exist. `status` then exits with 1, and the other commands report a usage error. */
 export class NoCluster extends UsageError {}
 
-/** For `catch`. Once a command has changed something, a refusal is a failure. */
+/** A `catch` handler that turns a refusal into a failure, because a refusal promises that nothing was changed. */
 export const afterFirstChange =
     (hasChanged = true) =>
     (error: unknown): never => {

@@ -1,10 +1,10 @@
-/** A killed command cannot clean up, so another process does. */
+/** Stops the child processes of a command that was killed and could not clean up. */
 import { spawn, type ChildProcess } from "child_process";
 
-/** Its input ends when the command does. Ctrl-C ends it too, so the child gets no second signal. */
+/** The watcher's stdin closes when the command exits. Ctrl-C kills the watcher too, so the child gets no second signal. */
 const WATCHER = `process.stdin.resume().on("end", () => process.kill(Number(process.argv[1]), "SIGINT"))`;
 
-/** If the command ends before the child, the child gets the signal of Ctrl-C. */
+/** Sends SIGINT to the child if the command exits first. */
 export function interruptIfOrphaned(child: ChildProcess): void {
     if (child.pid === undefined) {
         return;

@@ -8,12 +8,11 @@ export function say(line: string): void {
     process.stderr.write(`${line}\n`);
 }
 
-/** Prints `value` as JSON, or else `text`. */
 export function print({ output }: OutputOptions, value: unknown, text: string): void {
     process.stdout.write(`${output === "json" ? JSON.stringify(value, undefined, 2) : text.trimEnd()}\n`);
 }
 
-/** Returns a function that reports each line only the first time. */
+/** Returns a function that logs each line only the first time. */
 export function sayOnce(): (line: string) => void {
     const shown = new Set<string>();
     return (line) => {
@@ -27,7 +26,6 @@ export function sayOnce(): (line: string) => void {
 /** Replaces control and bidirectional characters, which could rewrite what the terminal shows. */
 export const printable = (text: string): string => text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, "?");
 
-/** Aligns the rows' cells. */
 export function table(rows: string[][]): string {
     const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
     const lines = rows.map((row) => row.map((cell, column) => cell.padEnd(widths[column]!)).join("  "));

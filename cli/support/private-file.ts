@@ -5,10 +5,9 @@ import type { Socket } from "net";
 import * as os from "os";
 import * as path from "path";
 
-/** Its input ends when the command does. */
+/** Deletes the directory once its stdin closes, which happens when the command exits. */
 const REMOVER = `process.stdin.resume().on("close", () => fs.rmSync(process.argv[1], { recursive: true, force: true }))`;
 
-/** Returns the file's path. */
 export function createPrivateFile(content: string, hasProc = fs.existsSync("/proc/self/fd")): string {
     const directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-cluster-"));
     const file = path.join(directory, "private");
