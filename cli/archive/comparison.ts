@@ -21,7 +21,9 @@ export async function* readDifferences(
     isWanted: (difference: Difference) => boolean = () => true,
 ): AsyncGenerator<Difference> {
     for await (const line of createInterface({ input: fs.createReadStream(file), crlfDelay: Infinity })) {
-        yield* line.trim() === "" ? [] : [parse(line, file)].filter(isWanted);
+        if (line.trim() !== "") {
+            yield* [parse(line, file)].filter(isWanted);
+        }
     }
 }
 

@@ -58,13 +58,18 @@ export async function* query<T>(view: Objects, args: string[], input?: Readable)
     let failure = "";
     createInterface({ input: child.stderr! }).on("line", (line) => {
         const progress = /^\d{4}\S+Z (.*)/.exec(line)?.[1];
-        failure += progress === undefined ? `${line.replace(/^error: /, "")}\n` : "";
-        return progress !== undefined && say(`  ${printable(progress)}`);
+        if (progress === undefined) {
+            failure += `${line.replace(/^error: /, "")}\n`;
+        } else {
+            say(`  ${printable(progress)}`);
+        }
     });
     let isComplete = false;
     for await (const line of createInterface({ input: child.stdout! })) {
         isComplete = line === END;
-        yield* isComplete ? [] : [JSON.parse(line) as T];
+        if (!isComplete) {
+            yield JSON.parse(line) as T;
+        }
     }
     const code = await status;
     if (code !== 0 || !isComplete) {

@@ -93,7 +93,8 @@ async function waitForPod(cluster: Cluster, job: string, limits: Limits, interru
         if (phase === "Failed") {
             throw new Error(`cannot list the backups: ${findPodFailure(pod!) ?? "the pod failed without a message"}`);
         }
-        const [goal, limit] = phase === "Running" ? ["finish", limits.finish] : ["start", limits.start];
+        const goal = phase === "Running" ? "finish" : "start";
+        const limit = limits[goal];
         if (performance.now() - began >= limit) {
             throw new Error(
                 `the pod of Job ${job} did not ${goal} within ${formatAge(limit / 1000)}${obstacle ? `: ${obstacle}` : ""}`,

@@ -23,19 +23,25 @@ export class Forward {
     /** Returns the local port once kubectl listens on it. kubectl exits when a connection to its pod fails. */
     start(pod: string, port?: number): Promise<number> {
         const args = ["port-forward", "--address=127.0.0.1", `pod/${pod}`, `${port ?? ""}:${this.podPort}`];
-        const kubectl = (this.kubectl = this.cluster.kubectl.start(args, ["ignore", "pipe", "inherit"]));
+        const kubectl = this.cluster.kubectl.start(args, ["ignore", "pipe", "inherit"]);
+        this.kubectl = kubectl;
         interruptIfOrphaned(kubectl);
         return new Promise((resolve, reject) => {
             let listening: number | undefined;
             kubectl.stdout!.on("data", (data: Buffer) => {
                 const found = /Forwarding from 127\.0\.0\.1:(\d+)/.exec(String(data))?.[1];
                 if (found) {
-                    resolve((listening = Number(found)));
+                    listening = Number(found);
+                    resolve(listening);
                 }
             });
-            const ended = () =>
-                listening ? this.reconnect(listening) : reject(new Error("kubectl could not forward the port"));
-            waitForExit(kubectl).then(ended, reject);
+            waitForExit(kubectl).then(async () => {
+                if (listening) {
+                    await this.reconnect(listening);
+                } else {
+                    reject(new Error("kubectl could not forward the port"));
+                }
+            }, reject);
         });
     }
 

@@ -33,7 +33,13 @@ export async function connect(
     const directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-cluster-"));
     const forward = new Forward(cluster, async () => bestMember(await readView(cluster, true)).name);
     let client: ChildProcess | undefined;
-    const stop = (signal: NodeJS.Signals) => (client ? client.kill(signal) : forward.stop());
+    const stop = (signal: NodeJS.Signals) => {
+        if (client) {
+            client.kill(signal);
+        } else {
+            forward.stop();
+        }
+    };
     SIGNALS.forEach((signal) => process.on(signal, stop));
     try {
         const caFile = path.join(directory, "ca.crt");

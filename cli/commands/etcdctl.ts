@@ -11,9 +11,8 @@ export async function etcdctl(cluster: Cluster, options: { member?: number }, ar
     const flags = ["--stdin", "--quiet", ...(hasTerminal && readsInput(args) ? ["--tty"] : [])];
     const script = [ETCDCTL, ...args];
     // kubectl would swallow the input of a shell loop. The pipe ends with this process, however that ends.
-    const [command, input] = readsInput(args)
-        ? [script, "inherit" as const]
-        : [endingWithInput(script), "pipe" as const];
+    const command = readsInput(args) ? script : endingWithInput(script);
+    const input = readsInput(args) ? "inherit" : "pipe";
     return waitForExit(cluster.kubectl.start(execArguments(name, command, flags), [input, "inherit", "inherit"]));
 }
 

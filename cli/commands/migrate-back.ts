@@ -96,7 +96,8 @@ async function undoMigration(migration: Migration, options: ProcedureOptions): P
     return carryOut(cluster, options, plan, async () => {
         await refuseIfProgressed(stack, progress);
         await requireSameObjects(migration);
-        await (progress.method === "join" ? undoJoining(migration) : undoCopy(migration)).catch(afterFirstChange());
+        const undo = progress.method === "join" ? undoJoining : undoCopy;
+        await undo(migration).catch(afterFirstChange());
         return destroy(migration);
     });
 }
@@ -131,7 +132,9 @@ async function planReturn(migration: Migration, view?: View): Promise<Plan> {
     const steps: Plan["steps"] = [{ action: "destroy" }];
     if (method === "join") {
         await refuseDependents(migration.stack);
-        await ((await hasJoined(migration, view)) && view && readJoined(view));
+        if ((await hasJoined(migration, view)) && view) {
+            await readJoined(view);
+        }
         return { text: [...LEAVING, end], steps, risks: [] };
     }
     await withSource(migration, async () => {});
@@ -161,8 +164,14 @@ async function planReturn(migration: Migration, view?: View): Promise<Plan> {
 async function undoJoining(migration: Migration): Promise<void> {
     const { cluster, stack, progress, back } = migration;
     await stack.refresh();
-    await (progress.stage !== "destroying" && record(migration, { stage: "returning" }));
-    await ((await hasJoined(migration, await readAnyView(cluster))) ? leave(cluster) : stopJoining(cluster));
+    if (progress.stage !== "destroying") {
+        await record(migration, { stage: "returning" });
+    }
+    if (await hasJoined(migration, await readAnyView(cluster))) {
+        await leave(cluster);
+    } else {
+        await stopJoining(cluster);
+    }
     if (await sourceListsOwnMembers(migration)) {
         throw new Error(`a new member has just joined. Run this again: ${back}`);
     }

@@ -139,7 +139,11 @@ function resume(migration: Migration, options: ProcedureOptions): Promise<number
     return carryOut(cluster, options, plan, async () => {
         await refuseIfProgressed(stack, progress);
         await requireSameObjects(migration);
-        await (progress.stage === "configuring" ? configure(migration) : stack.refresh());
+        if (progress.stage === "configuring") {
+            await configure(migration);
+        } else {
+            await stack.refresh();
+        }
         await refuseOtherDeletions(stack);
         return create(migration);
     });
@@ -176,7 +180,7 @@ async function configure(migration: Migration): Promise<void> {
 async function create(migration: Migration): Promise<Result> {
     const { stack, cluster, old, progress, next, back } = migration;
     const { method } = progress;
-    const verified = await (method === "copy" ? copy(migration) : join(migration));
+    const verified = method === "copy" ? await copy(migration) : await join(migration);
     const { endpoint, endpoints } = (await stack.state()).configured!.outputs as {
         endpoint: string;
         endpoints: string[];

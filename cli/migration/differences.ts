@@ -64,8 +64,12 @@ export async function compareKeys(
         } else if (old!.modRevision === copy!.modRevision) {
             found.equal++;
         } else {
-            found.writtenOnNew.push(...(isLater(copy!) ? [copy!] : []));
-            found.writtenOnOld.push(...(isLater(old!) || !isLater(copy!) ? [old!] : []));
+            if (isLater(copy!)) {
+                found.writtenOnNew.push(copy!);
+            }
+            if (isLater(old!) || !isLater(copy!)) {
+                found.writtenOnOld.push(old!);
+            }
         }
         old = order <= 0 ? (await oldKeys.next()).value : old;
         copy = order >= 0 ? (await newKeys.next()).value : copy;

@@ -58,7 +58,11 @@ export async function finish(migration: Migration, options: SafetyOptions): Prom
     };
     const apply = async () => {
         await refuseIfProgressed(stack, progress);
-        await (isFirstRun ? commit(migration, view, late) : stack.refresh());
+        if (isFirstRun) {
+            await commit(migration, view, late);
+        } else {
+            await stack.refresh();
+        }
         return complete(migration, view).catch(afterFirstChange());
     };
     return carryOut(cluster, options, plan, apply, { traffic });

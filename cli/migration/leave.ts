@@ -83,7 +83,9 @@ async function removeOwnMembers(cluster: Cluster): Promise<void> {
         const { pod, voter, own } = joined;
         const serving = view.members.filter(({ report }) => report?.hasQuorum);
         const leader = serving.find(({ report }) => report?.metrics?.role === "leader");
-        await (leader && cluster.etcdctl(leader.name, ["move-leader", voter.id]));
+        if (leader) {
+            await cluster.etcdctl(leader.name, ["move-leader", voter.id]);
+        }
         // A member that is down goes first, because it only raises the quorum.
         const next = own.find(({ id }) => !serving.some(({ report }) => report?.metrics?.id === id)) ?? own[0]!;
         say(`- removing ${next.name || next.id}`);

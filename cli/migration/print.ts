@@ -14,9 +14,9 @@ const COPY = "docs/migration.md, 'Migrate with a snapshot'";
 
 export async function printStep(name: SourceName, options: ProcedureOptions, location?: Location): Promise<number> {
     const { kubeconfig, context } = options;
-    const old = await (location
-        ? connectThrough(location, options, name)
-        : findCluster({ kubeconfig, context, ...name }));
+    const old = location
+        ? await connectThrough(location, options, name)
+        : await findCluster({ kubeconfig, context, ...name });
     const pods = podNames(await readStatefulSet(old));
     const source = pods.length > 0 ? await readSource(old) : undefined;
     if (!source || source.members.length > pods.length) {

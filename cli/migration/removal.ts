@@ -80,7 +80,9 @@ async function retire(migration: Migration, view: View, ordinal: number): Promis
         await removeMember(cluster, via.name, member.id);
     }
     await stopPod(migration, ordinal);
-    await (member && removeMember(cluster, via.name, member.id));
+    if (member) {
+        await removeMember(cluster, via.name, member.id);
+    }
 }
 
 /** Removes a member, unless the chart's hook already has. It retries, because etcd refuses for a few seconds after a connection changes. */

@@ -171,7 +171,10 @@ async function readProgress(stack: Stack): Promise<Progress | undefined> {
     return text === undefined ? undefined : (JSON.parse(text) as Progress);
 }
 
-const record = (stack: Stack, progress?: Progress): Promise<void> =>
-    progress
-        ? stack.set(PROGRESS_KEY, JSON.stringify(progress), "plaintext")
-        : stack.change([[PROGRESS_KEY, undefined]]);
+async function record(stack: Stack, progress?: Progress): Promise<void> {
+    if (progress) {
+        await stack.set(PROGRESS_KEY, JSON.stringify(progress), "plaintext");
+    } else {
+        await stack.change([[PROGRESS_KEY, undefined]]);
+    }
+}

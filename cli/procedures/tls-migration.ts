@@ -70,7 +70,8 @@ function nextStep(settings: Settings, target: Source, cluster: Cluster): Step | 
         }
         return begin(settings, old, target);
     }
-    const [left, reached] = isForward ? [old, settings] : [settings, old];
+    const left = isForward ? old : settings;
+    const reached = isForward ? settings : old;
     return (stage === "prepare") === isForward
         ? {
               ...changeOver(left, reached, cluster),
