@@ -19,7 +19,7 @@ import { restore } from "./commands/restore";
 import { saveSnapshot, uploadSnapshot } from "./commands/snapshot";
 import { status } from "./commands/status";
 import { addProcedures } from "./procedures/command-line";
-import { add, clusterId, confirmed, described, duration, onMember, ordinal, port } from "./support/arguments";
+import { add, clusterId, confirmed, described, duration, memberOption, ordinal, port } from "./support/arguments";
 import { EXIT, EXIT_MEANINGS } from "./support/errors";
 import { packageVersion } from "./support/version";
 
@@ -104,16 +104,15 @@ function addInspection(program: Command): void {
 }
 
 function addAccess(program: Command): void {
-    onMember(
-        add(
-            program,
-            "etcdctl",
-            "Runs etcdctl as root in a member's pod. Standard input and the exit code pass through.",
-            ["etcdctl -- get --prefix /orders/", "etcdctl -- put greeting <value.txt"],
-            etcdctl,
-        ),
-        "any that serves",
-    ).argument("<args...>", "the arguments of etcdctl, after --");
+    add(
+        program,
+        "etcdctl",
+        "Runs etcdctl as root in a member's pod. Standard input and the exit code pass through.",
+        ["etcdctl -- get --prefix /orders/", "etcdctl -- put greeting <value.txt"],
+        etcdctl,
+    )
+        .addOption(memberOption("any that serves"))
+        .argument("<args...>", "the arguments of etcdctl, after --");
     add(
         program,
         "connect",
@@ -156,26 +155,24 @@ function addBackups(program: Command): void {
         .option("--since <duration>", "read only that far back, which is faster", duration)
         .option("--cluster-id <id>", "read the time before a restore; backup list shows the IDs", clusterId);
     const snapshot = program.command("snapshot").description("Saves or uploads a snapshot file");
-    onMember(
-        add(
-            snapshot,
-            "save",
-            "Saves a snapshot to a local file, and checks its hash. It needs a quorum, unless the volume comes from another namespace.",
-            ["snapshot save snapshot.db"],
-            saveSnapshot,
-        ),
-        "a follower",
-    ).argument("<file>");
-    onMember(
-        add(
-            snapshot,
-            "upload",
-            "Copies a snapshot file to a member's volume, and checks its hash. Its name there is snapshot.db.",
-            ["snapshot upload snapshot.db"],
-            uploadSnapshot,
-        ),
-        "member 0",
-    ).argument("<file>");
+    add(
+        snapshot,
+        "save",
+        "Saves a snapshot to a local file, and checks its hash. It needs a quorum, unless the volume comes from another namespace.",
+        ["snapshot save snapshot.db"],
+        saveSnapshot,
+    )
+        .addOption(memberOption("a follower"))
+        .argument("<file>");
+    add(
+        snapshot,
+        "upload",
+        "Copies a snapshot file to a member's volume, and checks its hash. Its name there is snapshot.db.",
+        ["snapshot upload snapshot.db"],
+        uploadSnapshot,
+    )
+        .addOption(memberOption("member 0"))
+        .argument("<file>");
 }
 
 function addRepairs(program: Command): void {
@@ -218,33 +215,27 @@ function addRecoveries(program: Command): void {
             ordinals,
         );
     replacing(
-        onMember(
-            add(
-                program,
-                "recover",
-                "Restarts the cluster from one member after a quorum is lost for good. Writes that this member had not received are lost.",
-                ["recover --dry-run", "recover --replace 0,1"],
-                recover,
-            ),
-            "the newest voter",
-        ),
+        add(
+            program,
+            "recover",
+            "Restarts the cluster from one member after a quorum is lost for good. Writes that this member had not received are lost.",
+            ["recover --dry-run", "recover --replace 0,1"],
+            recover,
+        ).addOption(memberOption("the newest voter")),
     );
     replacing(
-        onMember(
-            add(
-                program,
-                "restore",
-                "Replaces all data with a backup, an earlier point or a snapshot file. The source is backup:latest, backup:TIME for the newest up to that time, backup:NAME or a local file. Only a cluster that still serves gets a safety backup first.",
-                [
-                    "restore backup:latest",
-                    "restore snapshot.db",
-                    "restore --to latest",
-                    "restore --prefix /orders/ --to 2026-11-27T03:00:00Z",
-                ],
-                restore,
-            ),
-            "any that runs",
-        ),
+        add(
+            program,
+            "restore",
+            "Replaces all data with a backup, an earlier point or a snapshot file. The source is backup:latest, backup:TIME for the newest up to that time, backup:NAME or a local file. Only a cluster that still serves gets a safety backup first.",
+            [
+                "restore backup:latest",
+                "restore snapshot.db",
+                "restore --to latest",
+                "restore --prefix /orders/ --to 2026-11-27T03:00:00Z",
+            ],
+            restore,
+        ).addOption(memberOption("any that runs")),
     )
         .argument("[source]")
         .option(

@@ -10,11 +10,10 @@ import { ARCHIVER_CONTAINER } from "../../components/etcd-cluster/names";
 import { pointSelector } from "../../components/etcd-cluster/recovery/points";
 import { endingWithInput } from "../cluster/cluster";
 import { extractError, waitForExit } from "../cluster/kubectl";
-import { findObject, type View } from "../cluster/view";
+import { createdAt } from "../cluster/pods";
+import { findObject, type Objects, type View } from "../cluster/view";
 import { Refusal, UsageError } from "../support/errors";
 import { printable, say } from "../support/output";
-
-export type Objects = Pick<View, "cluster" | "objects">;
 
 export const isContinuous = (view: Objects): boolean =>
     findObject(view, "Job", view.cluster.names.replayTemplate) !== undefined;
@@ -26,9 +25,7 @@ export function findArchiver({ objects }: Objects): string | undefined {
     const running = (objects as V1Pod[]).filter(
         (pod) => pod.kind === "Pod" && archiverContainer(pod)?.state?.running && !pod.metadata?.deletionTimestamp,
     );
-    running.sort(
-        (a, b) => +new Date(b.metadata?.creationTimestamp ?? 0) - +new Date(a.metadata?.creationTimestamp ?? 0),
-    );
+    running.sort((a, b) => createdAt(b) - createdAt(a));
     return running[0]?.metadata?.name;
 }
 

@@ -7,12 +7,10 @@ import { setTimeout as sleep } from "timers/promises";
 import type { V1Job, V1Pod, V1PodTemplate } from "@kubernetes/client-node";
 
 import type { Cluster } from "../cluster/cluster";
-import { succeeding, type Outcome } from "../cluster/kubectl";
+import { succeeding } from "../cluster/kubectl";
 import { findPodFailure, pollJob } from "../cluster/pods";
 import { formatAge, say, sayOnce } from "../support/output";
 import { copyPodTemplate } from "./template";
-
-type Kubectl = (...args: string[]) => Promise<Outcome>;
 
 /** In milliseconds: how long the pod may take to start and to finish, and the time between polls. */
 const LIMITS = { start: 180_000, finish: 900_000, poll: 1000 };
@@ -23,8 +21,8 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Runs list.sh in a Job and returns its log. Deletes the Job afterwards, even after a failure or Ctrl-C. */
 export async function readListing(cluster: Cluster, bases: "all" | "newest" = "all", limits = LIMITS): Promise<string> {
-    const kubectl: Kubectl = (...args) => cluster.kubectl.run(args);
-    const template = await readTemplate(kubectl, cluster.names.backupList);
+    const { kubectl } = cluster;
+    const template = await readTemplate(cluster, cluster.names.backupList);
     const container = template.template?.spec?.containers?.find(({ name }) => name === CONTAINER);
     container?.env?.push({ name: "BASES", value: bases });
     // With the template's name as its prefix, the Job's name could exceed the 63 characters of a label.
@@ -34,12 +32,12 @@ export async function readListing(cluster: Cluster, bases: "all" | "newest" = "a
     SIGNALS.forEach((signal) => process.on(signal, interrupt));
     try {
         const input = JSON.stringify(buildListingJob(name, template, limits));
-        await succeeding(cluster.kubectl.run(["create", "--filename", "-"], { input }), `create Job ${name}`);
+        await succeeding(kubectl.run(["create", "--filename", "-"], { input }), `create Job ${name}`);
         say(`- Job ${name} is reading the store`);
         const pod = await waitForPod(cluster, name, limits, interrupted.signal);
-        return await succeeding(kubectl("logs", pod, "--container", CONTAINER), `read the log of pod ${pod}`);
+        return await succeeding(kubectl.run(["logs", pod, "--container", CONTAINER]), `read the log of pod ${pod}`);
     } finally {
-        const { status, stderr } = await kubectl("delete", "job", name, "--ignore-not-found", "--wait=false");
+        const { status, stderr } = await kubectl.run(["delete", "job", name, "--ignore-not-found", "--wait=false"]);
         if (status !== 0) {
             say(`warning: cannot delete Job ${name}. If it exists, it expires by itself: ${stderr.trim()}`);
         }
@@ -48,8 +46,8 @@ export async function readListing(cluster: Cluster, bases: "all" | "newest" = "a
 }
 
 /** The pod template of the suspended Job `name`. A stack that an earlier version last updated has a PodTemplate instead. */
-async function readTemplate(kubectl: Kubectl, name: string): Promise<V1PodTemplate> {
-    const read = (kind: string) => kubectl("get", kind, name, "--ignore-not-found", "--output", "json");
+async function readTemplate({ kubectl }: Cluster, name: string): Promise<V1PodTemplate> {
+    const read = (kind: string) => kubectl.run(["get", kind, name, "--ignore-not-found", "--output", "json"]);
     const job = await succeeding(read("job"), `read Job ${name}`);
     if (job.trim() !== "") {
         const found = JSON.parse(job) as V1Job;

@@ -1,10 +1,10 @@
 /** Checks the scheduled backups by their result: the age of the newest verified one. */
-import type { CoreV1Event, V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
+import type { CoreV1Event, V1CronJob, V1Job } from "@kubernetes/client-node";
 
 import { nextRunOf } from "../../components/etcd-cluster/config/cron";
 import type { Cluster } from "../cluster/cluster";
-import { containerStatuses } from "../cluster/pods";
-import { jobEndCondition, findObject, type View } from "../cluster/view";
+import { containerStatuses, createdAt } from "../cluster/pods";
+import { jobEndCondition, findObject, podsOfJob, type View } from "../cluster/view";
 import type { Finding } from "../doctor/finding";
 import { formatAge, printable } from "../support/output";
 import { lastBackupFailure } from "./results";
@@ -43,8 +43,6 @@ export function overdueFinding(view: View, warnings: CoreV1Event[], now: Date): 
     };
 }
 
-const createdAt = ({ metadata }: V1Job): number => +new Date(metadata?.creationTimestamp ?? 0);
-
 /** The backup CronJob's Jobs, oldest first. They include the Jobs of `backup now`. */
 const runsSince = ({ objects, cluster }: View, since: Date): V1Job[] =>
     (objects as V1Job[])
@@ -54,13 +52,10 @@ const runsSince = ({ objects, cluster }: View, since: Date): V1Job[] =>
         .filter((job) => createdAt(job) > +since)
         .sort((a, b) => createdAt(a) - createdAt(b));
 
-function isOnTime({ objects }: View, job: V1Job, now: Date): boolean {
-    const isRunning = (objects as V1Pod[]).some(
-        (pod) =>
-            pod.kind === "Pod" &&
-            pod.metadata?.labels?.["job-name"] === job.metadata?.name &&
-            containerStatuses(pod).some(({ state }) => state?.running),
-    );
+function isOnTime(view: View, job: V1Job, now: Date): boolean {
+    const isRunning = podsOfJob(view, job.metadata?.name)
+        .flatMap(containerStatuses)
+        .some(({ state }) => state?.running);
     return +now - createdAt(job) < (isRunning ? FINISH_MS : START_MS);
 }
 

@@ -111,7 +111,7 @@ export class Cluster {
         const outcome = await this.raw("delete", `${resource}/${name}`, { preconditions: { uid }, gracePeriodSeconds });
         // A proxy can answer 404 too, so an error counts as success only if the object is gone.
         if (outcome.status !== 0 && (await this.get<KubernetesObject>(resource, name!))?.metadata?.uid === uid) {
-            await succeeding(Promise.resolve(outcome), `delete ${name}`);
+            await succeeding(outcome, `delete ${name}`);
         }
     }
 

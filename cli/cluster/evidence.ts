@@ -15,6 +15,10 @@ export function byState<T>(member: Member, { serving, down, unknown }: Cases<T>)
     return report.hasQuorum ? serving : isReady && report.metrics?.hasLeader !== false ? unknown : down;
 }
 
+/** Whether the member is known to serve, or does not answer although its pod is Ready. */
+export const mayBeServing = (member: Member): boolean =>
+    byState(member, { serving: true, unknown: member.isReady, down: false });
+
 /** Whether the pod is Ready, but this command could not confirm that its member serves. A pod on a dead node is not Ready. */
 export const isUnseen = (member: Member): boolean =>
     byState(member, { serving: false, down: false, unknown: member.isReady });
@@ -56,7 +60,7 @@ export function isServingQuorum({ membership, oldMembers = [] }: View, some: Mem
 export function quorumSurvivesForNow(view: View, member: Member): boolean {
     const running = view.members.filter(({ pod }) => !pod?.metadata?.deletionTimestamp);
     return (
-        !byState(member, { serving: true, unknown: member.isReady, down: false }) &&
+        !mayBeServing(member) &&
         isServingQuorum(view, running) &&
         running.some((each) => isHealthy(each) && !isLeaving(each))
     );

@@ -82,7 +82,7 @@ export function waitForExit(child: ChildProcess): Promise<number> {
 }
 
 /** Returns the stdout of a call, and throws if the call fails. */
-export async function succeeding(call: Promise<Outcome>, action: string): Promise<string> {
+export async function succeeding(call: Outcome | Promise<Outcome>, action: string): Promise<string> {
     const { status, stdout, stderr } = await call;
     if (status !== 0) {
         const advice = NO_ACCESS.test(stderr) ? `\n${CHECK_ACCESS}` : "";

@@ -124,7 +124,7 @@ async function write(cluster: Cluster, isExpected: (value?: string) => boolean, 
         const flags = ["--field-manager=etcd-cluster", "--type=merge", `--patch=${JSON.stringify(patch)}`];
         const outcome = await cluster.kubectl.run(["patch", "configmap", name, ...flags]);
         if (!outcome.stderr.includes("(Conflict)")) {
-            await succeeding(Promise.resolve(outcome), `write the lock in ConfigMap ${name}`);
+            await succeeding(outcome, `write the lock in ConfigMap ${name}`);
             return true;
         }
     }

@@ -1,8 +1,13 @@
 /** Why a pod is stuck or has failed, as Kubernetes reports it. */
-import type { CoreV1Event, V1ContainerStatus, V1Pod } from "@kubernetes/client-node";
+import type { CoreV1Event, V1Container, V1ContainerStatus, V1Pod, V1PodSpec } from "@kubernetes/client-node";
 
 import { printable } from "../support/output";
 import type { Cluster } from "./cluster";
+
+export const createdAt = ({ metadata }: Pick<V1Pod, "metadata">): number => +new Date(metadata?.creationTimestamp ?? 0);
+
+export const allContainers = (pod?: V1PodSpec): V1Container[] =>
+    (pod?.initContainers ?? []).concat(pod?.containers ?? []);
 
 export const containerStatuses = ({ status }: V1Pod): V1ContainerStatus[] => [
     ...(status?.initContainerStatuses ?? []),
@@ -52,7 +57,7 @@ export async function pollJob(cluster: Cluster, job: string): Promise<JobPods> {
         }
         return { obstacle: (error as Error).message };
     }
-    pods.sort((a, b) => +new Date(a.metadata?.creationTimestamp ?? 0) - +new Date(b.metadata?.creationTimestamp ?? 0));
+    pods.sort((a, b) => createdAt(a) - createdAt(b));
     const pod = pods.at(-1);
     if (pod && (pod.status?.phase !== "Pending" || containerStatuses(pod).some(({ state }) => state?.running))) {
         return { pods, obstacle: findObstacle(pod) };

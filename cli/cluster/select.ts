@@ -109,7 +109,7 @@ export async function findCluster(
             "you have no permissions in the context's namespace. Add -n with the cluster's namespace.",
         );
     }
-    let found = named(await succeeding(Promise.resolve(here), "look for etcd clusters"));
+    let found = named(await succeeding(here, "look for etcd clusters"));
     if (found.length === 0 && namespace === undefined) {
         found = named((await inNamespace().run([...list, "--all-namespaces"])).stdout);
     }

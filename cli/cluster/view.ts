@@ -49,6 +49,8 @@ export interface View {
     archive?: ArchiveState;
 }
 
+export type Objects = Pick<View, "cluster" | "objects">;
+
 interface Kinds {
     StatefulSet: k8s.V1StatefulSet;
     Pod: k8s.V1Pod;
@@ -71,6 +73,12 @@ export function findObject<K extends keyof Kinds>(
 ): Kinds[K] | undefined {
     return objects.find((each) => each.kind === kind && each.metadata?.name === name) as Kinds[K] | undefined;
 }
+
+export const findPvc = (view: Objects, ordinal: number): k8s.V1PersistentVolumeClaim | undefined =>
+    findObject(view, "PersistentVolumeClaim", `${PVC_TEMPLATE}-${view.cluster.name}-${ordinal}`);
+
+export const podsOfJob = ({ objects }: View, job?: string): k8s.V1Pod[] =>
+    (objects as k8s.V1Pod[]).filter(({ kind, metadata }) => kind === "Pod" && metadata?.labels?.["job-name"] === job);
 
 /** With `hurried`, gives up on a pod that takes much longer than the first one with a quorum. Such a view is only for display. */
 export async function readView(cluster: Cluster, hurried = false): Promise<View> {
@@ -106,7 +114,7 @@ export function joinedUrls({ statefulSet, members }: View): string[] {
 function buildMember(cluster: Cluster, objects: k8s.KubernetesObject[], ordinal: number): Member {
     const name = `${cluster.name}-${ordinal}`;
     const pod = findObject({ objects }, "Pod", name);
-    const claim = findObject({ objects }, "PersistentVolumeClaim", `${PVC_TEMPLATE}-${name}`);
+    const claim = findPvc({ cluster, objects }, ordinal);
     return { ordinal, name, pod, claim, isReady: pod !== undefined && isReady(pod) };
 }
 
@@ -150,11 +158,12 @@ async function askMembers(cluster: Cluster, members: Member[], hurried: boolean)
 export const etcdContainerStatus = ({ pod }: Member): k8s.V1ContainerStatus | undefined =>
     pod?.status?.containerStatuses?.find(({ name }) => name === CONTAINER);
 
-/** An environment variable of the etcd container in the StatefulSet's template. */
-export function memberVariable({ statefulSet }: View, name: string): string | undefined {
-    const etcd = statefulSet?.spec?.template.spec?.containers.find((each) => each.name === CONTAINER);
-    return etcd?.env?.find((each) => each.name === name)?.value;
-}
+/** The etcd container in the StatefulSet's template. */
+export const etcdTemplate = ({ statefulSet }: View): k8s.V1Container | undefined =>
+    statefulSet?.spec?.template.spec?.containers.find(({ name }) => name === CONTAINER);
+
+export const memberVariable = (view: View, name: string): string | undefined =>
+    etcdTemplate(view)?.env?.find((each) => each.name === name)?.value;
 
 /** The Unix time on the members' nodes. Undefined if no pod answers. */
 export function clusterTime({ members }: View): number | undefined {
@@ -164,6 +173,9 @@ export function clusterTime({ members }: View): number | undefined {
 
 export const quotaBytes = (view: View): number | undefined =>
     Number(memberVariable(view, "ETCD_QUOTA_BACKEND_BYTES")) || undefined;
+
+export const largestDbSize = ({ members }: View): number =>
+    Math.max(...members.map(({ report }) => report?.metrics?.dbSize ?? 0));
 
 export const desiredReplicas = ({ statefulSet }: View): number => statefulSet?.spec?.replicas ?? 0;
 

@@ -1,10 +1,11 @@
 /** `backup now` and `backup list`. */
-import { findArchiver, isContinuous, listWindows, type Objects } from "../archive/pod";
+import { findArchiver, isContinuous, listWindows } from "../archive/pod";
 import { windowTable } from "../archive/state";
 import { readListing } from "../backup/listing";
 import { runBackup } from "../backup/run";
 import { parseBackups, backupTable } from "../backup/table";
 import type { Cluster } from "../cluster/cluster";
+import type { Objects } from "../cluster/view";
 import { EXIT } from "../support/errors";
 import { print, say, type OutputOptions } from "../support/output";
 

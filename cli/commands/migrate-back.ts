@@ -1,7 +1,6 @@
 /** `migrate back`: returns to the old cluster, after `migrate from` or a join with `joinExisting`. */
 import { REFRESHING_UPDATE, selectorOf } from "../../components/etcd-cluster/names";
 import type { Cluster } from "../cluster/cluster";
-import { byQuorum, cannotSee } from "../cluster/evidence";
 import { succeeding } from "../cluster/kubectl";
 import { isOwnMember } from "../cluster/old-members";
 import { joinedUrls, readView, type View } from "../cluster/view";
@@ -13,6 +12,7 @@ import { connectToBoth, forget, readProgress, record, refuseIfProgressed, type M
 import { readOwnAccess, saveOwnSnapshot, withEtcd } from "../migration/tunnel";
 import { withDifferences } from "../migration/verification";
 import { carryOut, type Plan, type Result } from "../plans/plan";
+import { hasQuorum } from "../plans/recoveries";
 import { locateConfigured, openStack } from "../stack/location";
 import { refuseDependents } from "../stack/refusals";
 import type { Stack } from "../stack/stack";
@@ -115,14 +115,6 @@ const hasJoined = async (migration: Migration, view?: View): Promise<boolean> =>
     (await sourceListsOwnMembers(migration)) ||
     (migration.progress.stage !== "destroying" && Boolean(view?.state?.formed));
 
-/** Whether the copy serves. Refuses if that is unknown, because the copy may be taking writes. */
-function isServing(view?: View): view is View {
-    if (view && byQuorum(view, { serving: false, down: false, unknown: true })) {
-        throw new Refusal(cannotSee(view), view.cluster.command("doctor"));
-    }
-    return view !== undefined && byQuorum(view, { serving: true, down: false, unknown: true });
-}
-
 const mayHaveWrites = ({ progress }: Migration, view?: View): boolean =>
     progress.keepsVolumes ?? (progress.stage === "paused" || Boolean(view?.state?.formed));
 
@@ -142,7 +134,7 @@ async function planReturn(migration: Migration, view?: View): Promise<Plan> {
     if (!mayHaveWrites(migration, view)) {
         return { text: [resumes, end], steps, risks: [] };
     }
-    if (stage === "destroying" || !isServing(view)) {
+    if (stage === "destroying" || !view || !hasQuorum(view)) {
         const unknown =
             "The new cluster is down. Any writes that it has taken are LOST. It is destroyed, and its PVCs are kept unless deletePvcsOnDestroy is set.";
         return { text: [resumes, unknown], steps, risks: ["data-loss"] };
@@ -181,7 +173,7 @@ async function undoJoining(migration: Migration): Promise<void> {
 async function undoCopy(migration: Migration): Promise<void> {
     if (migration.progress.stage !== "destroying") {
         const view = await readAnyView(migration.cluster);
-        const snapshot = isServing(view) ? await freezeAndSave(view) : undefined;
+        const snapshot = view && hasQuorum(view) ? await freezeAndSave(view) : undefined;
         await record(migration, {
             stage: "destroying",
             snapshot,

@@ -69,19 +69,9 @@ function summarizeObject(object: KubernetesObject): object {
     return { kind, name, creationTimestamp, deletionTimestamp, node: spec?.nodeName, containers, status };
 }
 
-const summarizeWarning = ({
-    involvedObject: { kind, name },
-    reason,
-    message,
-    count,
-    lastTimestamp,
-}: CoreV1Event): object => ({
-    object: `${kind}/${name}`,
-    reason,
-    message,
-    count,
-    lastTimestamp,
-});
+function summarizeWarning({ involvedObject, reason, message, count, lastTimestamp }: CoreV1Event): object {
+    return { object: `${involvedObject.kind}/${involvedObject.name}`, reason, message, count, lastTimestamp };
+}
 
 async function fetchLog(cluster: Cluster, { metadata }: V1Pod): Promise<[string, string[]]> {
     const args = ["logs", metadata!.name!, "--all-containers", "--ignore-errors", `--tail=${LOG_LINES}`];

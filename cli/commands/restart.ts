@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "timers/promises";
 
 import type { Cluster } from "../cluster/cluster";
-import { byState, isHealthy } from "../cluster/evidence";
+import { isHealthy, mayBeServing } from "../cluster/evidence";
 import { disrupt } from "../cluster/lock";
 import { memberNamed, readView, type Member, type View } from "../cluster/view";
 import { awaitSuccessor, LIMIT_MINUTES } from "../cluster/wait";
@@ -51,7 +51,7 @@ async function stop(cluster: Cluster, plan: Plan, step: Step, needsAll: boolean)
 
 /** Evicts a member that may be serving, so that the API server checks the disruption budget at that instant. */
 async function stopNow(view: View, member: Member, report: (line: string) => void): Promise<boolean> {
-    if (isSmall(view) || !byState(member, { serving: true, unknown: member.isReady, down: false })) {
+    if (isSmall(view) || !mayBeServing(member)) {
         await view.cluster.remove("pods", member.pod!);
         return true;
     }

@@ -14,8 +14,8 @@ import { base64, shown } from "../archive/text";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, cannotSee } from "../cluster/evidence";
 import { undoesPrefixes } from "../cluster/versions";
-import { quotaBytes, readView, type View } from "../cluster/view";
-import { carryOut, type SafetyOptions } from "../plans/plan";
+import { largestDbSize, quotaBytes, readView, type View } from "../cluster/view";
+import { carryOut, type Plan, type SafetyOptions } from "../plans/plan";
 import { EXIT, Refusal } from "../support/errors";
 import { print, quoted, say, formatSize } from "../support/output";
 
@@ -83,13 +83,8 @@ export async function restorePrefix(
             return { value: { ...plan, written, conflicts, saved }, text: text.join("\n"), code };
         };
         const steps = [{ action: "restore" as const, source, clusterId: recordedClusterId(view) }];
-        return await carryOut(
-            cluster,
-            options,
-            { text: [...lines, warning], steps, risks: ["data-loss"] },
-            apply,
-            unwritten,
-        );
+        const restoration: Plan = { text: [...lines, warning], steps, risks: ["data-loss"] };
+        return await carryOut(cluster, options, restoration, apply, unwritten);
     } finally {
         fs.rmSync(`${unfinished}.part`, { force: true });
     }
@@ -137,7 +132,7 @@ async function readPlan(file: string): Promise<{ plan: Changes; growth: number }
 
 /** Refuses if the keys may fill the database. Free pages do not count as space, because a large value may fit into none of them. */
 export function refuseIfTooLarge(view: View, growth: number): void {
-    const size = Math.max(...view.members.map(({ report }) => report?.metrics?.dbSize ?? 0));
+    const size = largestDbSize(view);
     const quota = quotaBytes(view) ?? Infinity;
     if (size + growth > USABLE_QUOTA * quota) {
         throw new Refusal(

@@ -2,7 +2,7 @@
 import { PVC_TEMPLATE, REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
 import { quorumSurvives, quorumSurvivesForNow } from "../cluster/evidence";
 import type { Code } from "../cluster/reason";
-import { findObject, desiredReplicas, type Member, type View } from "../cluster/view";
+import { desiredReplicas, findPvc, type Member, type View } from "../cluster/view";
 import { wasNeverReady } from "./deadlines";
 import { SAFE, UNCHANGED, type Advice } from "./finding";
 import { otherCluster } from "./kept-volumes";
@@ -90,8 +90,7 @@ function bootstrapWaiting(found: Case): Advice {
     const { view } = found;
     const stale = Object.entries(view.state ?? {}).filter(([key, report]) => {
         const ordinal = Number(/^member-(\d)$/.exec(key)?.[1]);
-        const claim = findObject(view, "PersistentVolumeClaim", `${PVC_TEMPLATE}-${view.cluster.name}-${ordinal}`);
-        return ordinal >= desiredReplicas(view) && /^(data|foreign) /.test(report) && !claim;
+        return ordinal >= desiredReplicas(view) && /^(data|foreign) /.test(report) && !findPvc(view, ordinal);
     });
     const manual = "docs/troubleshooting.md, 'Bootstrap is waiting'";
     return stale.length === 0

@@ -5,6 +5,7 @@ import { CLIENT_PORT } from "../../components/etcd-cluster/names";
 import { isContinuous, recordedClusterId } from "../archive/pod";
 import { resumeScheduleCommand } from "../backup/overdue";
 import { inheritsLifetime } from "../cluster/certificates";
+import { allContainers } from "../cluster/pods";
 import { findObject, desiredReplicas, memberVariable, type View } from "../cluster/view";
 import { suggestImages } from "./images";
 
@@ -19,7 +20,7 @@ export async function openItems(view: View): Promise<string[]> {
         ) ?? true;
     const nodes = new Set(members.map(({ pod }) => pod?.spec?.nodeName));
     const pod = statefulSet?.spec?.template.spec;
-    const images = [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])].map(({ image = "" }) => image);
+    const images = allContainers(pod).map(({ image = "" }) => image);
     const jobPods = [names.restoreTemplate, names.replayTemplate].map(
         (name) => findObject(view, "Job", name)?.spec?.template.spec,
     );

@@ -4,7 +4,7 @@ import { wrongMembers } from "../cluster/hashes";
 import { liveBytes } from "../cluster/live-size";
 import { isRollbackAlarm } from "../cluster/membership";
 import { RESERVE_BYTES } from "../cluster/pod-report";
-import { hasAlarm, quotaBytes, type View } from "../cluster/view";
+import { hasAlarm, largestDbSize, quotaBytes, type View } from "../cluster/view";
 import { FULL, servingMembers } from "../plans/reclaim";
 import { findRequest } from "../recovery/request";
 import { compareHashes } from "./advice";
@@ -71,8 +71,7 @@ function corruption(view: View): Advice {
 }
 
 export function quotaLow(view: View): Found {
-    const used =
-        Math.max(...view.members.map(({ report }) => report?.metrics?.dbSize ?? 0)) / (quotaBytes(view) ?? Infinity);
+    const used = largestDbSize(view) / (quotaBytes(view) ?? Infinity);
     return (
         used >= QUOTA_LOW &&
         !hasAlarm(view, "NOSPACE") && {

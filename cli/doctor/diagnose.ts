@@ -1,5 +1,5 @@
 /** Lists what is wrong with a cluster. plans/accepted-advice.ts then checks the advice against the plans. */
-import type { CoreV1Event, V1Pod } from "@kubernetes/client-node";
+import type { CoreV1Event } from "@kubernetes/client-node";
 
 import { REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
 import { archiveFinding } from "../archive/state";
@@ -8,7 +8,7 @@ import { lastBackupFailure, NOT_SCHEDULED } from "../backup/results";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, isHealthy, isUnseen } from "../cluster/evidence";
 import { findPodFailure, oldestFirst } from "../cluster/pods";
-import { hasAlarm, findObject, desiredReplicas, rolloutState, type View } from "../cluster/view";
+import { hasAlarm, findObject, desiredReplicas, podsOfJob, rolloutState, type View } from "../cluster/view";
 import { printable } from "../support/output";
 import { dueCertificate, expiredElsewhere, expiredOnMembers } from "./certificates";
 import { alarms, quotaLow } from "./database";
@@ -173,7 +173,7 @@ function jobs(view: View, warnings: CoreV1Event[]): Found[] {
     return [
         rolloutState(view) === "failed" && {
             id: "rollout-failed",
-            problem: `The last rollout failed: ${lastWords(view, names.rollout)}`,
+            problem: `The last rollout failed: ${findJobFailure(view, names.rollout)}`,
             data: SAFE,
             next: "pulumi up",
             advice: "Fix the cause or revert the change first.",
@@ -206,9 +206,7 @@ function jobs(view: View, warnings: CoreV1Event[]): Found[] {
     ];
 }
 
-function lastWords({ objects }: View, job: string): string {
-    const pods = objects.filter(
-        ({ kind, metadata }) => kind === "Pod" && metadata?.labels?.["job-name"] === job,
-    ) as V1Pod[];
+function findJobFailure(view: View, job: string): string {
+    const pods = podsOfJob(view, job);
     return printable(pods.map((pod) => findPodFailure(pod, "rollout")).find(Boolean) ?? "its pod left no message");
 }

@@ -2,11 +2,11 @@
 import type { V1PodSpec } from "@kubernetes/client-node";
 
 import { DEFAULT_IMAGES, ETCD_REPOSITORY, FORMAT_5_IMAGES } from "../../components/etcd-cluster/images/defaults";
+import { allContainers } from "../cluster/pods";
 
 export function suggestImages(pods: (V1PodSpec | undefined)[]): string[] {
-    const containers = pods.flatMap((pod) => [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])]);
     // With its old digest, a new tag would still pull the old image.
-    const images = containers.map(({ image }) => image?.split("@")[0]);
+    const images = pods.flatMap(allContainers).map(({ image }) => image?.split("@")[0]);
     const find = (name: string): string | undefined => images.find((image) => image?.endsWith(name));
     // `imageRegistry` does not apply to an image that is set, so the suggestion keeps the mirror's prefix.
     const update = (role: "kubectl" | "rclone" | "node", advice: string): string | undefined => {

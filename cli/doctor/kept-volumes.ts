@@ -1,7 +1,7 @@
 /** The advice for the volumes that `pulumi destroy` has kept. */
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 
-import { ordinalsOf, PVC_TEMPLATE, selectorOf } from "../../components/etcd-cluster/names";
+import { ordinalsOf, selectorOf } from "../../components/etcd-cluster/names";
 import {
     confirmationCommand,
     deletionArguments,
@@ -9,13 +9,11 @@ import {
 } from "../../components/etcd-cluster/recovery/kept-volumes";
 import { quorumSurvives } from "../cluster/evidence";
 import { keepsVolumes } from "../cluster/versions";
-import { findObject, memberReason, type Member, type View } from "../cluster/view";
+import { findPvc, memberReason, type Member, type View } from "../cluster/view";
 import { UNCHANGED, type Advice } from "./finding";
 
 const allPvcs = (view: View): V1PersistentVolumeClaim[] =>
-    ordinalsOf().flatMap(
-        (ordinal) => findObject(view, "PersistentVolumeClaim", `${PVC_TEMPLATE}-${view.cluster.name}-${ordinal}`) ?? [],
-    );
+    ordinalsOf().flatMap((ordinal) => findPvc(view, ordinal) ?? []);
 
 export function otherCluster(view: View, member: Member): Advice {
     const { cluster, state } = view;

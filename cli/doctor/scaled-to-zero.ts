@@ -1,8 +1,6 @@
 /** The finding about a StatefulSet without replicas. */
-import type { V1Pod } from "@kubernetes/client-node";
-
-import { ordinalsOf, PVC_TEMPLATE, REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
-import { findObject, type View } from "../cluster/view";
+import { ordinalsOf, REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
+import { findPvc, podsOfJob, type View } from "../cluster/view";
 import { SAFE, type Found } from "./finding";
 
 export function scaledToZero(view: View): Found {
@@ -26,9 +24,7 @@ export function scaledToZero(view: View): Found {
  * of PVCs does not, because a scale-down keeps them. But a PVC that is newer than that rollout shows a scale-up with kubectl.
  */
 function previousSize(view: View): number | undefined {
-    const { name, names } = view.cluster;
-    const result = (view.objects as V1Pod[])
-        .filter(({ kind, metadata }) => kind === "Pod" && metadata?.labels?.["job-name"] === names.rollout)
+    const result = podsOfJob(view, view.cluster.names.rollout)
         .map(({ status }) => status?.containerStatuses?.find((each) => each.name === "rollout")?.state?.terminated)
         .find((ended) => ended?.exitCode === 0);
     const size = /all (\d) members run revision/.exec(result?.message ?? "")?.[1];
@@ -36,7 +32,7 @@ function previousSize(view: View): number | undefined {
         return undefined;
     }
     const added = ordinalsOf().filter((ordinal) => {
-        const claim = findObject(view, "PersistentVolumeClaim", `${PVC_TEMPLATE}-${name}-${ordinal}`);
+        const claim = findPvc(view, ordinal);
         return new Date(claim?.metadata?.creationTimestamp ?? 0) > new Date(result!.finishedAt!);
     });
     return Math.max(Number(size), ...added.map((ordinal) => ordinal + 1));

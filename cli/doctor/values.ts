@@ -1,19 +1,14 @@
 /** The values in the doctor's commands, so that they can be pasted. A word in capitals remains if the cluster does not show the value. */
-import type { V1Container } from "@kubernetes/client-node";
-
 import { formatStamp } from "../../archiver/catalogue/names";
 import { canonicalSize, parseQuantity } from "../../components/etcd-cluster/config/quantity";
-import { CONTAINER, STORAGE_SIZE } from "../../components/etcd-cluster/names";
+import { STORAGE_SIZE } from "../../components/etcd-cluster/names";
 import { formatMi, memoryFor, volumeSizeFor } from "../../components/etcd-cluster/storage/database-quota";
-import { clusterTime, quotaBytes, type View } from "../cluster/view";
+import { clusterTime, etcdTemplate, quotaBytes, type View } from "../cluster/view";
 import { findSurvivors } from "./quorum";
 
 const MEBI = 2 ** 20;
 
 const asSize = (bytes: number): string => (bytes > 0 ? canonicalSize(formatMi(bytes, Math.ceil)) : "SIZE");
-
-const etcdContainer = ({ statefulSet }: View): V1Container | undefined =>
-    statefulSet?.spec?.template.spec?.containers.find(({ name }) => name === CONTAINER);
 
 /** The largest requested volume size, or 0. The PVC template keeps its first size, and a PVC may have been expanded by hand. */
 function volumeBytes({ statefulSet, members }: View): number {
@@ -30,7 +25,7 @@ export function raiseStorageSize(view: View): string {
 }
 
 export function raiseMemoryLimit(view: View): string {
-    const current = parseQuantity(etcdContainer(view)?.resources?.limits?.memory ?? "") ?? 0;
+    const current = parseQuantity(etcdTemplate(view)?.resources?.limits?.memory ?? "") ?? 0;
     const size = asSize(current && Math.max(2 * current, memoryFor(quotaBytes(view) ?? 0)));
     return `pulumi config set --path resources.limits.memory ${size} && pulumi up`;
 }
@@ -45,7 +40,7 @@ export function raiseQuota(view: View): string {
 
 /** The command that returns to the version of the members that were not updated yet. */
 export function revertVersion(view: View): string {
-    const image = etcdContainer(view)?.image ?? "";
+    const image = etcdTemplate(view)?.image ?? "";
     const versions = view.members.map(({ report }) => report?.metrics?.version ?? "");
     const previous = versions.find((version) => /^\d+\.\d+\.\d+$/.test(version) && !image.includes(version));
     return `pulumi config set version ${previous ?? "VERSION"} && pulumi up`;

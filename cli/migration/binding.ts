@@ -60,6 +60,6 @@ async function hasOtherEvidence(migration: Migration, liveClusterState?: string)
         return isSame;
     }
     // A stack without a pin has no objects, so any that exist are another stack's.
-    const pinned = await migration.stack.pinnedCluster();
+    const pinned = (await migration.stack.state()).pin?.cluster;
     return pinned === undefined ? liveClusterState === undefined : pinned === migration.kubernetesId;
 }

@@ -3,7 +3,7 @@ import { isHealthy } from "../cluster/evidence";
 import { readView, desiredReplicas, memberVariable, type View } from "../cluster/view";
 import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/plan";
 import { PROGRESS_KEY } from "../procedures/run";
-import { refuseOtherDeletions } from "../stack/refusals";
+import { refuseOtherChanges, refuseOtherDeletions } from "../stack/refusals";
 import { afterFirstChange, Refusal } from "../support/errors";
 import { say } from "../support/output";
 import { readBoundSource } from "./binding";
@@ -79,12 +79,7 @@ function describeLastUpdate({ progress }: Migration, view: View): string {
 
 /** Runs the last checks, and records the stage from which `migrate back` is impossible. */
 async function commit(migration: Migration, view: View, confirmed?: LateChanges): Promise<void> {
-    const { status, stdout, stderr } = await migration.stack.preview(["--expect-no-changes"]);
-    if (status !== 0) {
-        throw new Refusal(
-            `${stdout}${stderr}\nThe stack has other changes, or its preview fails. Apply them with pulumi up, or revert them.`,
-        );
-    }
+    await refuseOtherChanges(migration.stack);
     const snapshot = await saveOwnSnapshot(view);
     say(`- saved ${snapshot}`);
     await refuseIfProgressed(migration.stack, migration.progress);

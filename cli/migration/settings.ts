@@ -3,6 +3,7 @@ import { millisecondsIn } from "../../components/etcd-cluster/config/spelling/du
 import { TESTED_VERSIONS } from "../../components/etcd-cluster/images/supported-versions";
 import { flagConflicts, flagProblem } from "../../components/etcd-cluster/server/flag-checks";
 import { COPY_NAME, directUrl } from "../cluster/old-members";
+import { allContainers } from "../cluster/pods";
 import { minorVersion, type Method } from "./method";
 import type { OwnSettings } from "./own-settings";
 import { derivePlacement } from "./placement";
@@ -98,7 +99,7 @@ export function leftBehind(source: Source, method: Method, replicas: number): st
     const { statefulSet, variables, members } = source;
     const pod = statefulSet.spec!.template.spec!;
     const { requests, limits } = etcdContainer(statefulSet)!.resources ?? {};
-    const containers = [...(pod.initContainers ?? []), ...pod.containers].filter(({ name }) => name !== "etcd");
+    const containers = allContainers(pod).filter(({ name }) => name !== "etcd");
     return [
         "Services, NetworkPolicies and monitoring (clientServiceType, clientNamespaces, monitoring)",
         "the image, labels, annotations and extra volumes (imageRegistry, podLabels, podAnnotations, pod)",

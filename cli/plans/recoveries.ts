@@ -1,7 +1,7 @@
 /** The plans that replace the cluster's data: `recover` and `restore`. */
 import { REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
 import { relativeSelector } from "../archive/pod";
-import { byQuorum, byState, cannotSee, isHealthy } from "../cluster/evidence";
+import { byQuorum, cannotSee, isHealthy, isUnseen } from "../cluster/evidence";
 import { takesRequests } from "../cluster/versions";
 import { jobEndCondition, hasAlarm, memberAt, findObject, memberReason, type Member, type View } from "../cluster/view";
 import { expiredOnMembers } from "../doctor/certificates";
@@ -20,6 +20,7 @@ import {
 } from "../recovery/request";
 import { Refusal, UsageError } from "../support/errors";
 import { volumeDeletion, type Plan, type SafetyOptions, type Step } from "./plan";
+import { refusal } from "./repairs";
 import { refuseUnlessFitting } from "./space";
 
 export interface RecoveryOptions extends SafetyOptions {
@@ -42,10 +43,11 @@ const newerWritesOn = (members: Member[]): string[] =>
         ? [`Newer writes may be on ${joinNames(members)}, so make sure that they are gone for good, and stopped.`]
         : [];
 
-function hasQuorum(view: View): boolean {
+/** Whether the cluster serves. Refuses if that is unknown. */
+export function hasQuorum(view: View): boolean {
     const answer = byQuorum(view, { serving: true, down: false, unknown: undefined });
     if (answer === undefined) {
-        throw new Refusal(cannotSee(view), view.cluster.command("doctor"));
+        throw refusal(view, cannotSee(view));
     }
     return answer;
 }
@@ -73,7 +75,7 @@ function refuseForeignVolumes(view: View, members: Member[]): void {
 /** Completes a plan with the volumes that --replace names, and with any other request that the plan cancels. */
 function completed(view: View, { replace = [] }: RecoveryOptions, text: string[], steps: Step[]): Plan {
     const named = replace.map((ordinal) => memberAt(view, ordinal));
-    const ready = named.filter((member) => byState(member, { serving: false, down: false, unknown: member.isReady }));
+    const ready = named.filter(isUnseen);
     if (ready.length > 0) {
         throw new Refusal(`--replace names ${joinNames(ready)}, whose pod is Ready and may be serving.`);
     }
@@ -154,10 +156,7 @@ export function planContinuation(view: View, request: Request, options: Recovery
 
 export function planRecovery(view: View, options: RecoveryOptions): Plan & { target: Member } {
     if (hasQuorum(view)) {
-        throw new Refusal(
-            "the cluster has a quorum, so a recovery could only lose writes.",
-            view.cluster.command("doctor"),
-        );
+        throw refusal(view, "the cluster has a quorum, so a recovery could only lose writes.");
     }
     const findings = diagnose(view, []);
     const harmless = expiredOnMembers(view, new Date()) ?? findings.find(({ id }) => HARMLESS.includes(id));

@@ -6,12 +6,13 @@ import {
     cannotSee,
     isHealthy,
     isLeaving,
+    mayBeServing,
     quorumSurvives,
     quorumSurvivesForNow,
 } from "../cluster/evidence";
 import { wrongMembers } from "../cluster/hashes";
 import { findUnlockedJob } from "../cluster/versions";
-import { hasAlarm, memberAt, memberReason, rolloutState, type Member, type View } from "../cluster/view";
+import { etcdTemplate, hasAlarm, memberAt, memberReason, rolloutState, type Member, type View } from "../cluster/view";
 import { findPendingRequest } from "../recovery/request";
 import { Refusal } from "../support/errors";
 import { volumeDeletion, type Plan } from "./plan";
@@ -30,7 +31,7 @@ export function leaderLast({ members }: Pick<View, "members">): Member[] {
 export function refuseIfBusy(view: View, member: Member): void {
     const job = findUnlockedJob(view);
     const activity = job ? `Job ${job}` : findPendingRequest(view) && "a recovery or restore";
-    if (activity && !isLeaving(member) && byState(member, { serving: true, unknown: member.isReady, down: false })) {
+    if (activity && !isLeaving(member) && mayBeServing(member)) {
         throw refusal(view, `${activity} is under way, and may stop a member at any moment. Wait until it has ended.`);
     }
 }
@@ -68,9 +69,7 @@ function everyMember(view: View): Member[] {
 
 /** Whether a restart of this member may interrupt service. Throws if no confirmation could make the restart acceptable. */
 function restartInterrupts(view: View, member: Member): boolean {
-    const etcdImage = (spec?: { containers: { name: string; image?: string }[] }) =>
-        spec?.containers.find(({ name }) => name === CONTAINER)?.image;
-    const { name, ordinal, pod, claim, isReady } = member;
+    const { name, ordinal, pod, claim } = member;
     if (!pod || !view.statefulSet) {
         throw refusal(view, `the pod ${name} or its StatefulSet does not exist.`);
     }
@@ -81,7 +80,8 @@ function restartInterrupts(view: View, member: Member): boolean {
         );
     }
     const isOutdated = pod.metadata?.labels?.["controller-revision-hash"] !== view.statefulSet.status?.updateRevision;
-    if (isOutdated && etcdImage(pod.spec) !== etcdImage(view.statefulSet.spec?.template.spec)) {
+    const image = pod.spec?.containers.find((each) => each.name === CONTAINER)?.image;
+    if (isOutdated && image !== etcdTemplate(view)?.image) {
         throw new Refusal(
             `${name} would return with another etcd image, without the rollout's checks. Finish or revert that change.`,
             "pulumi up",
@@ -91,7 +91,7 @@ function restartInterrupts(view: View, member: Member): boolean {
     if (quorumSurvives(view, member)) {
         return false;
     }
-    if (!isSmall(view) && byState(member, { serving: true, unknown: isReady, down: false })) {
+    if (!isSmall(view) && mayBeServing(member)) {
         throw refusal(view, `the other members cannot confirm a quorum without ${name}.`);
     }
     return byState(member, { serving: true, unknown: true, down: false });

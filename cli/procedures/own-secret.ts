@@ -6,7 +6,7 @@ import { ETCDCTL } from "../cluster/cluster";
 import { isHealthy } from "../cluster/evidence";
 import { readView, memberVariable, type View } from "../cluster/view";
 import { awaitView } from "../cluster/wait";
-import { carryOut, type SafetyOptions } from "../plans/plan";
+import { carryOut, type Plan, type SafetyOptions } from "../plans/plan";
 import { Refusal } from "../support/errors";
 import { say } from "../support/output";
 import { newPassword, OLD_PASSWORD_IS_LOST } from "./root-password";
@@ -28,27 +28,23 @@ export async function rotateOwnSecret(view: View, name: string, options: SafetyO
     const text = (await rotatable(view, name, key)).data!.previous
         ? `This finishes the rotation in the Secret ${name}, and removes the old password from it.`
         : `This puts a new, random root password into the Secret ${name}. No member restarts.`;
-    return carryOut(
-        cluster,
-        options,
-        { text: [text, OLD_PASSWORD_IS_LOST], steps: [{ action: "update" }], risks: [] },
-        async () => {
-            let secret = await rotatable(await readView(cluster), name, key);
-            if (!secret.data!.previous) {
-                const data = { ...secret.data, [key]: btoa(newPassword()), previous: secret.data![key]! };
-                secret = await cluster.write({ ...secret, data });
-            }
-            say("- waiting a minute or two, until every member has the new password");
-            await awaitView(cluster, "the new password", (current) => hasPassword(current, secret.data![key]!));
-            // The write fails if another client has changed the Secret meanwhile.
-            delete secret.data!.previous;
-            await cluster.write(secret);
-            return {
-                value: { finished: true },
-                text: `rotate root-password: finished. The new password is in the Secret ${name}.`,
-            };
-        },
-    );
+    const plan: Plan = { text: [text, OLD_PASSWORD_IS_LOST], steps: [{ action: "update" }], risks: [] };
+    return carryOut(cluster, options, plan, async () => {
+        let secret = await rotatable(await readView(cluster), name, key);
+        if (!secret.data!.previous) {
+            const data = { ...secret.data, [key]: btoa(newPassword()), previous: secret.data![key]! };
+            secret = await cluster.write({ ...secret, data });
+        }
+        say("- waiting a minute or two, until every member has the new password");
+        await awaitView(cluster, "the new password", (current) => hasPassword(current, secret.data![key]!));
+        // The write fails if another client has changed the Secret meanwhile.
+        delete secret.data!.previous;
+        await cluster.write(secret);
+        return {
+            value: { finished: true },
+            text: `rotate root-password: finished. The new password is in the Secret ${name}.`,
+        };
+    });
 }
 
 /** What each tool leaves in the labels, annotations or field managers of its objects. */

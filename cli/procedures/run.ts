@@ -3,7 +3,7 @@ import { createHash } from "crypto";
 
 import type { Cluster } from "../cluster/cluster";
 import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/plan";
-import { refuseArguments, refuseOtherDeletions } from "../stack/refusals";
+import { refuseArguments, refuseOtherChanges, refuseOtherDeletions } from "../stack/refusals";
 import { afterFirstChange, EXIT, Refusal } from "../support/errors";
 import { print, say } from "../support/output";
 import { appliedSettings, resumedSettings } from "./applied";
@@ -105,12 +105,7 @@ async function prepare({ stack }: Run, progress?: Progress): Promise<void> {
     }
     // An unfinished step is a change itself, so a preview alone cannot show whether there are others.
     if (!progress || progress.isApplied || (progress.config && progress.config !== (await readConfigDigest(stack)))) {
-        const { status, stdout, stderr } = await stack.preview(["--expect-no-changes"]);
-        if (status !== 0) {
-            throw new Refusal(
-                `${stdout}${stderr}\nThe stack has other changes, or its preview fails. Apply them with pulumi up, or revert them.`,
-            );
-        }
+        await refuseOtherChanges(stack);
     }
 }
 

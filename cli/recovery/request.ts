@@ -18,7 +18,7 @@ export interface Request {
     request: string;
     /** What the user asked for. The same command continues this request instead of creating another. */
     purpose: string;
-    /** The backup to restore, and the confirmation if that is a rollback. */
+    /** The backup to restore, and the confirmation if the restore is a rollback. */
     backup?: string;
     confirmation?: string;
     /** The path of a snapshot file on the machine that ran the command. Only the doctor reads it. */

@@ -4,6 +4,7 @@ import type { KubernetesObject, V1Job } from "@kubernetes/client-node";
 import { copyPodTemplate } from "../backup/template";
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
+import { allContainers } from "../cluster/pods";
 import { findObject, type View } from "../cluster/view";
 import { printable } from "../support/output";
 import { ownedBy, REQUEST, type Request } from "./request";
@@ -55,9 +56,7 @@ export async function startRestoreJob(view: View, request: Request): Promise<voi
 function copyJobTemplate(view: View, template: string, name: string, values: Record<string, string>): V1Job {
     const job = findObject(view, "Job", template)!;
     const pod = copyPodTemplate(job);
-    for (const variable of [...(pod.spec!.initContainers ?? []), ...pod.spec!.containers].flatMap(
-        ({ env }) => env ?? [],
-    )) {
+    for (const variable of allContainers(pod.spec).flatMap(({ env }) => env ?? [])) {
         variable.value = values[variable.name] ?? variable.value;
     }
     const { backoffLimit, podFailurePolicy, activeDeadlineSeconds } = job.spec!;

@@ -63,3 +63,13 @@ export async function refuseDependents(stack: Stack): Promise<void> {
         );
     }
 }
+
+/** Refuses unless a preview shows no change, so that the next update applies only the procedure's own. */
+export async function refuseOtherChanges(stack: Stack): Promise<void> {
+    const { status, stdout, stderr } = await stack.preview(["--expect-no-changes"]);
+    if (status !== 0) {
+        throw new Refusal(
+            `${stdout}${stderr}\nThe stack has other changes, or its preview fails. Apply them with pulumi up, or revert them.`,
+        );
+    }
+}

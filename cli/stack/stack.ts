@@ -59,11 +59,6 @@ export class Stack {
         return decrypted?.status === 0 ? new State(decrypted.stdout) : state;
     }
 
-    /** The ID of the Kubernetes cluster that the stack's first update has pinned; see stacks/cluster-of-stack.ts. */
-    async pinnedCluster(): Promise<string | undefined> {
-        return (await this.state()).pin?.cluster;
-    }
-
     async place(): Promise<Place | undefined> {
         return (await this.state()).placeOf();
     }

@@ -59,7 +59,7 @@ export class State {
         return named.length === 1 ? named[0] : undefined;
     }
 
-    /** What `etcdStack` has recorded. Undefined in any other program. */
+    /** What `etcdStack` has recorded, such as the Kubernetes cluster's ID; see stacks/cluster-of-stack.ts. Undefined in other programs. */
     get pin(): (ConfigLayout & { cluster?: string }) | undefined {
         const pin = this.resources.find(({ type }) => type === PIN_TYPE);
         return pin && { ...pin.inputs };

@@ -1,5 +1,5 @@
 /** The building blocks of the command line. */
-import { InvalidArgumentError, type Command } from "commander";
+import { InvalidArgumentError, Option, type Command } from "commander";
 
 import { millisecondsIn } from "../../components/etcd-cluster/config/spelling/durations";
 import type { Cluster, Selection } from "../cluster/cluster";
@@ -66,5 +66,5 @@ export const confirmed = (command: Command): Command =>
         .option("-y, --yes", "skip the confirmation")
         .option("--dry-run", "check and show the plan, and change nothing");
 
-export const onMember = (command: Command, fallback: string): Command =>
-    command.option("--member <ordinal>", `the member to use, instead of ${fallback}`, ordinal);
+export const memberOption = (fallback: string): Option =>
+    new Option("--member <ordinal>", `the member to use, instead of ${fallback}`).argParser(ordinal);
