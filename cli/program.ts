@@ -1,7 +1,9 @@
 /** The command line of `etcd-cluster`. docs/commands.md is generated from it. */
 import { Argument, Command, Option } from "commander";
 
-import { addCheck } from "./check/command-line";
+import { add, clusterId, confirmed, described, duration, memberOption, ordinal, port } from "./command-line/arguments";
+import { addCheck } from "./command-line/check";
+import { addProcedures } from "./command-line/procedures";
 import { backUpNow, listBackups } from "./commands/backup";
 import { COMPLETION_SCRIPTS, completionsAfter } from "./commands/completion";
 import { connect } from "./commands/connect";
@@ -18,8 +20,6 @@ import { restart } from "./commands/restart";
 import { restore } from "./commands/restore";
 import { saveSnapshot, uploadSnapshot } from "./commands/snapshot";
 import { status } from "./commands/status";
-import { addProcedures } from "./procedures/command-line";
-import { add, clusterId, confirmed, described, duration, memberOption, ordinal, port } from "./support/arguments";
 import { EXIT, EXIT_MEANINGS } from "./support/errors";
 import { packageVersion } from "./support/version";
 

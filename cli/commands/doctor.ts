@@ -5,10 +5,10 @@ import { withHashes } from "../cluster/hashes";
 import { findReplacement } from "../cluster/replacement";
 import { readView } from "../cluster/view";
 import { openItems } from "../doctor/checklist";
-import { advise } from "../doctor/accepted";
 import { readWarnings } from "../doctor/diagnose";
 import type { Finding } from "../doctor/finding";
 import { describeCopy, describeJoin } from "../doctor/old-members";
+import { advise } from "../plans/accepted-advice";
 import { EXIT } from "../support/errors";
 import { print, type OutputOptions } from "../support/output";
 

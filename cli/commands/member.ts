@@ -3,11 +3,11 @@ import type { Cluster } from "../cluster/cluster";
 import { isHealthy } from "../cluster/evidence";
 import { withHashes, wrongMembers } from "../cluster/hashes";
 import { disrupt } from "../cluster/lock";
+import { isCompleted, findRequest, withdraw } from "../cluster/recovery-request";
 import { hasAlarm, memberAt, readView, type View } from "../cluster/view";
 import { awaitSuccessor, deleteVolume } from "../cluster/wait";
 import { carryOut, refuseIfChanged, type Result, type SafetyOptions } from "../plans/plan";
 import { planReplacement } from "../plans/repairs";
-import { isCompleted, findRequest, withdraw } from "../recovery/request";
 import { EXIT } from "../support/errors";
 import { say } from "../support/output";
 

@@ -6,6 +6,7 @@ import { requireSameObjects } from "../migration/binding";
 import { copy } from "../migration/copy";
 import { finish } from "../migration/finish";
 import { readOwnSettings } from "../migration/own-settings";
+import { NO_HELM_UPGRADE, OWN_SETTINGS_WIN, planMigration } from "../migration/plan";
 import { printStep } from "../migration/print";
 import {
     connectToBoth,
@@ -19,7 +20,6 @@ import {
 import { findOldAccess, readSource, uidsOf, type SourceName } from "../migration/source";
 import { checkStorageClass } from "../migration/storage-class";
 import { describeTraffic, measureTraffic } from "../migration/traffic";
-import { NO_HELM_UPGRADE, OWN_SETTINGS_WIN, planMigration } from "../plans/migration";
 import { carryOut, type Plan, type Result } from "../plans/plan";
 import { locateConfigured, openStack, type Location } from "../stack/location";
 import { refuseArguments, refuseOtherDeletions } from "../stack/refusals";

@@ -1,11 +1,11 @@
 /** `recover`: restarts the cluster from one surviving member, after a quorum is lost for good. */
 import type { Cluster } from "../cluster/cluster";
 import { disrupt } from "../cluster/lock";
+import { makeRequest, newNonce } from "../cluster/recovery-request";
 import { readView, memberReason, type Member } from "../cluster/view";
 import { carryOut, refuseIfChanged } from "../plans/plan";
 import { planRecovery, RECOVER, resumable, type RecoveryOptions } from "../plans/recoveries";
 import { follow, resume } from "../recovery/follow";
-import { makeRequest, newNonce } from "../recovery/request";
 import { say, table } from "../support/output";
 
 export async function recover(cluster: Cluster, options: RecoveryOptions): Promise<number> {

@@ -9,8 +9,8 @@ import type { CoreV1Event, KubernetesObject, V1Pod } from "@kubernetes/client-no
 import { CONTAINER } from "../../components/etcd-cluster/names";
 import type { Cluster } from "../cluster/cluster";
 import { readView } from "../cluster/view";
-import { advise } from "../doctor/accepted";
 import { readWarnings } from "../doctor/diagnose";
+import { advise } from "../plans/accepted-advice";
 import { EXIT } from "../support/errors";
 import { print, type OutputOptions } from "../support/output";
 import { buildStatus } from "./status";

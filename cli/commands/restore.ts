@@ -9,6 +9,7 @@ import { readListing } from "../backup/listing";
 import { parseBackups, type ListedBackup } from "../backup/table";
 import type { Cluster } from "../cluster/cluster";
 import { disrupt } from "../cluster/lock";
+import { makeRequest, newNonce, type Request } from "../cluster/recovery-request";
 import { memberAt, readView, type View } from "../cluster/view";
 import { awaitSuccessor, deleteVolume } from "../cluster/wait";
 import { carryOut, refuseIfChanged } from "../plans/plan";
@@ -21,7 +22,6 @@ import {
     type Source,
 } from "../plans/recoveries";
 import { follow, resume } from "../recovery/follow";
-import { makeRequest, newNonce, type Request } from "../recovery/request";
 import { startRestoreJob } from "../recovery/restore-job";
 import { afterFirstChange, Refusal, UsageError } from "../support/errors";
 import { say } from "../support/output";

@@ -5,13 +5,14 @@ import type { V1CronJob } from "@kubernetes/client-node";
 
 import { nextRunOf } from "../../components/etcd-cluster/config/cron";
 import { describeArchive, readArchive, type ArchiveState } from "../archive/state";
-import { overdueFinding } from "../backup/overdue";
 import { describeResults, NOT_SCHEDULED, type Results } from "../backup/results";
 import { findFirstExpiry } from "../cluster/certificates";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, cannotSee, isHealthy } from "../cluster/evidence";
 import { isRollbackAlarm } from "../cluster/membership";
+import { readPendingChange } from "../cluster/pending-change";
 import type { Metrics } from "../cluster/pod-report";
+import { describeRequest, findPendingRequest } from "../cluster/recovery-request";
 import { findReplacement, type Replacement } from "../cluster/replacement";
 import {
     hasAlarm,
@@ -24,8 +25,7 @@ import {
     type Member,
     type View,
 } from "../cluster/view";
-import { describeRequest, findPendingRequest } from "../recovery/request";
-import { readPendingChange } from "../cluster/pending-change";
+import { overdueFinding } from "../doctor/backups";
 import { EXIT } from "../support/errors";
 import { formatAge, print, printable, formatSize, table, type OutputOptions } from "../support/output";
 

@@ -3,10 +3,10 @@ import type { V1NetworkPolicy } from "@kubernetes/client-node";
 
 import { CLIENT_PORT } from "../../components/etcd-cluster/names";
 import { isContinuous, recordedClusterId } from "../archive/pod";
-import { resumeScheduleCommand } from "../backup/overdue";
 import { inheritsLifetime } from "../cluster/certificates";
 import { allContainers } from "../cluster/pods";
 import { findObject, desiredReplicas, memberVariable, type View } from "../cluster/view";
+import { resumeScheduleCommand } from "./backups";
 import { suggestImages } from "./images";
 
 export async function openItems(view: View): Promise<string[]> {

@@ -1,7 +1,6 @@
 /** Findings about the command itself: what it cannot see, and what an earlier run has left unfinished. */
 import { MAX_REPLICAS } from "../../components/etcd-cluster/names";
 import { cannotSee, isHealthy, isUnseen } from "../cluster/evidence";
-import type { Member, View } from "../cluster/view";
 import {
     describeRequest,
     isCompleted,
@@ -9,7 +8,8 @@ import {
     findPendingRequest,
     findRequest,
     type Request,
-} from "../recovery/request";
+} from "../cluster/recovery-request";
+import type { Member, View } from "../cluster/view";
 import { printable, quoted } from "../support/output";
 import type { Advice, Found } from "./finding";
 

@@ -2,11 +2,11 @@
 import type { Cluster } from "../cluster/cluster";
 import { connectThrough, findCluster } from "../cluster/select";
 import type { ProcedureOptions } from "../commands/procedure";
-import { planMigration } from "../plans/migration";
+import { UPLOADED } from "../commands/snapshot";
 import type { Location } from "../stack/location";
 import { EXIT } from "../support/errors";
 import { print } from "../support/output";
-import { UPLOADED } from "../commands/snapshot";
+import { planMigration } from "./plan";
 import { podNames, readSource, readStatefulSet, type SourceName } from "./source";
 
 const JOIN = "docs/migration.md, 'Migrate without downtime'";

@@ -2,12 +2,6 @@
 import { REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
 import { relativeSelector } from "../archive/pod";
 import { byQuorum, cannotSee, isHealthy, isUnseen } from "../cluster/evidence";
-import { takesRequests } from "../cluster/versions";
-import { jobEndCondition, hasAlarm, memberAt, findObject, memberReason, type Member, type View } from "../cluster/view";
-import { expiredOnMembers } from "../doctor/certificates";
-import { diagnose } from "../doctor/diagnose";
-import { otherCluster } from "../doctor/kept-volumes";
-import { isLost, findSurvivors } from "../doctor/quorum";
 import {
     describeRequest,
     exactPurpose,
@@ -17,7 +11,13 @@ import {
     findPendingRequest,
     findRequest,
     type Request,
-} from "../recovery/request";
+} from "../cluster/recovery-request";
+import { takesRequests } from "../cluster/versions";
+import { jobEndCondition, hasAlarm, memberAt, findObject, memberReason, type Member, type View } from "../cluster/view";
+import { expiredOnMembers } from "../doctor/certificates";
+import { diagnose } from "../doctor/diagnose";
+import { otherCluster } from "../doctor/kept-volumes";
+import { isLost, findSurvivors } from "../doctor/quorum";
 import { Refusal, UsageError } from "../support/errors";
 import { volumeDeletion, type Plan, type SafetyOptions, type Step } from "./plan";
 import { refusal } from "./repairs";

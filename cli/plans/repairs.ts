@@ -11,9 +11,9 @@ import {
     quorumSurvivesForNow,
 } from "../cluster/evidence";
 import { wrongMembers } from "../cluster/hashes";
+import { findPendingRequest } from "../cluster/recovery-request";
 import { findUnlockedJob } from "../cluster/versions";
 import { etcdTemplate, hasAlarm, memberAt, memberReason, rolloutState, type Member, type View } from "../cluster/view";
-import { findPendingRequest } from "../recovery/request";
 import { Refusal } from "../support/errors";
 import { volumeDeletion, type Plan } from "./plan";
 

@@ -4,12 +4,6 @@ import type { Cluster } from "../cluster/cluster";
 import { isHealthy, quorumSurvives } from "../cluster/evidence";
 import { disrupt } from "../cluster/lock";
 import { findPodFailure, pollJob } from "../cluster/pods";
-import { findObject, jobEndCondition, memberAt, memberNamed, readView, type Member, type View } from "../cluster/view";
-import { awaitView, deleteVolume } from "../cluster/wait";
-import { carryOut, type Plan, type Result, type Step } from "../plans/plan";
-import { planContinuation, type RecoveryOptions } from "../plans/recoveries";
-import { afterFirstChange, EXIT, Refusal } from "../support/errors";
-import { printable, say, sayOnce } from "../support/output";
 import {
     hasBegun,
     hasExpired,
@@ -20,7 +14,13 @@ import {
     findRestoreJob,
     withdraw,
     type Request,
-} from "./request";
+} from "../cluster/recovery-request";
+import { findObject, jobEndCondition, memberAt, memberNamed, readView, type Member, type View } from "../cluster/view";
+import { awaitView, deleteVolume } from "../cluster/wait";
+import { carryOut, type Plan, type Result, type Step } from "../plans/plan";
+import { planContinuation, type RecoveryOptions } from "../plans/recoveries";
+import { afterFirstChange, EXIT, Refusal } from "../support/errors";
+import { printable, say, sayOnce } from "../support/output";
 import { deleteRestoreJob, fetchRestoreProgress, startRestoreJob } from "./restore-job";
 
 /** A pod reports an obstacle that may be seconds old, and a new pod needs a moment to be scheduled. */

@@ -5,9 +5,9 @@ import { copyPodTemplate } from "../backup/template";
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
 import { allContainers } from "../cluster/pods";
+import { ownedBy, REQUEST, type Request } from "../cluster/recovery-request";
 import { findObject, type View } from "../cluster/view";
 import { printable } from "../support/output";
-import { ownedBy, REQUEST, type Request } from "./request";
 
 /** Removes a finished Job whose command was killed. */
 const TTL_SECONDS = 3600;

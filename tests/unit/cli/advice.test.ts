@@ -6,7 +6,7 @@ import fc from "fast-check";
 
 import { POD_CODES } from "../../../cli/cluster/reason";
 import type { Member, View } from "../../../cli/cluster/view";
-import { advise } from "../../../cli/doctor/accepted";
+import { advise } from "../../../cli/plans/accepted-advice";
 import { planReclaim } from "../../../cli/plans/reclaim";
 import { awaitsCleanup, planRecovery, planRestore, resumable } from "../../../cli/plans/recoveries";
 import { planReplacement, planRestart } from "../../../cli/plans/repairs";

@@ -1,7 +1,7 @@
 // What `etcd-cluster` concludes from a reading of the cluster.
 import assert from "node:assert/strict";
 
-import { setting } from "../../../cli/check/command-line";
+import { setting } from "../../../cli/command-line/check";
 import { quorumSurvives } from "../../../cli/cluster/evidence";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
 import { parseMembership } from "../../../cli/cluster/membership";
@@ -12,7 +12,7 @@ import { safeLines, withoutLogins } from "../../../cli/commands/report";
 import { choose } from "../../../cli/commands/restore";
 import { coloured, describe as describeStatus, buildStatus } from "../../../cli/commands/status";
 import { diagnose } from "../../../cli/doctor/diagnose";
-import { findRequest } from "../../../cli/recovery/request";
+import { findRequest } from "../../../cli/cluster/recovery-request";
 import { createProgram } from "../../../cli/program";
 import { cluster, member, silent, view } from "../../support/unit/cli-view";
 

@@ -7,7 +7,7 @@ import type { Cluster } from "../../../cli/cluster/cluster";
 import type { OwnSettings } from "../../../cli/migration/own-settings";
 import { readStatefulSet, type Source } from "../../../cli/migration/source";
 import { checkStorageClass } from "../../../cli/migration/storage-class";
-import { planMigration } from "../../../cli/plans/migration";
+import { planMigration } from "../../../cli/migration/plan";
 import { leaves } from "../../../cli/stack/stack";
 import { Refusal } from "../../../cli/support/errors";
 import { formatProblem } from "../../../components/etcd-cluster/config/problem";

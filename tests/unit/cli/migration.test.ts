@@ -5,11 +5,11 @@ import { quorumSurvives } from "../../../cli/cluster/evidence";
 import { directUrl, isOwnMember } from "../../../cli/cluster/old-members";
 import { buildStatus } from "../../../cli/commands/status";
 import { diagnose } from "../../../cli/doctor/diagnose";
-import { sourceName } from "../../../cli/migration/command-line";
+import { sourceName } from "../../../cli/command-line/migration";
 import { compareKeys } from "../../../cli/migration/differences";
 import type { Source } from "../../../cli/migration/source";
 import { trafficBetween } from "../../../cli/migration/traffic";
-import { planMigration } from "../../../cli/plans/migration";
+import { planMigration } from "../../../cli/migration/plan";
 import { cluster, member, view } from "../../support/unit/cli-view";
 
 const HOST = "etcd-0.etcd-headless.shop.svc.cluster.local";

@@ -8,7 +8,7 @@ import { summarize } from "../../../cli/check/summary";
 import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl, Outcome } from "../../../cli/cluster/kubectl";
 import { readView } from "../../../cli/cluster/view";
-import { advise } from "../../../cli/doctor/accepted";
+import { advise } from "../../../cli/plans/accepted-advice";
 import type { Finding } from "../../../cli/doctor/finding";
 import type { Result } from "../../../cli/plans/plan";
 import { PASSWORD_ROTATION } from "../../../cli/procedures/root-password";

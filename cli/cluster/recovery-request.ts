@@ -9,9 +9,9 @@ import { randomBytes } from "crypto";
 import type { V1ConfigMap, V1Job, V1OwnerReference, KubernetesObject } from "@kubernetes/client-node";
 
 import { labelsOf, RECOVER_FROM } from "../../components/etcd-cluster/names";
-import { expiresRequests } from "../cluster/versions";
-import { clusterTime, jobEndCondition, findObject, type View } from "../cluster/view";
 import { printable } from "../support/output";
+import { expiresRequests } from "./versions";
+import { clusterTime, jobEndCondition, findObject, type View } from "./view";
 
 export interface Request {
     /** "ORDINAL NONCE" or "ORDINAL NONCE FILE"; see scripts/lib/request.sh. */

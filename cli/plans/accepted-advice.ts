@@ -1,15 +1,15 @@
 /** Checks the doctor's advice against each command's plan, and puts a finding whose repair would be accepted first. */
 import type { CoreV1Event } from "@kubernetes/client-node";
 
+import { findPendingRequest, findRequest } from "../cluster/recovery-request";
 import type { View } from "../cluster/view";
-import { planReclaim } from "../plans/reclaim";
-import { planRecovery, planRestore, RECOVER, resumable } from "../plans/recoveries";
-import { planReplacement, planRestart } from "../plans/repairs";
-import { findPendingRequest, findRequest } from "../recovery/request";
+import { faults, risks } from "../doctor/diagnose";
+import type { Finding } from "../doctor/finding";
+import { resumingCommand } from "../doctor/unfinished";
 import { Refusal } from "../support/errors";
-import { faults, risks } from "./diagnose";
-import type { Finding } from "./finding";
-import { resumingCommand } from "./unfinished";
+import { planReclaim } from "./reclaim";
+import { planRecovery, planRestore, RECOVER, resumable } from "./recoveries";
+import { planReplacement, planRestart } from "./repairs";
 
 export function advise(view: View, warnings: CoreV1Event[], now = new Date()): Finding[] {
     const ask = refusals(view);

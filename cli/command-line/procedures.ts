@@ -5,13 +5,13 @@ import { parseQuantity } from "../../components/etcd-cluster/config/quantity";
 import { choice, size } from "../../components/etcd-cluster/config/spelling/scalars";
 import { EtcdTls } from "../../components/etcd-cluster/tls/args";
 import { perform, type ProcedureOptions } from "../commands/procedure";
-import { addChartMigration } from "../migration/command-line";
-import { confirmed, described } from "../support/arguments";
-import type { Procedure } from "./procedure";
-import { PASSWORD_ROTATION } from "./root-password";
-import { CA_ROTATION, loginRotation } from "./rotations";
-import { storageMigration, type StorageOptions } from "./storage-migration";
-import { tlsMigration } from "./tls-migration";
+import type { Procedure } from "../procedures/procedure";
+import { PASSWORD_ROTATION } from "../procedures/root-password";
+import { CA_ROTATION, loginRotation } from "../procedures/rotations";
+import { storageMigration, type StorageOptions } from "../procedures/storage-migration";
+import { tlsMigration } from "../procedures/tls-migration";
+import { confirmed, described } from "./arguments";
+import { addChartMigration } from "./migration";
 
 const HOW = `
 In a project that uses etcdStack, as those of init do, this changes the stack's config and runs

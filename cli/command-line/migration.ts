@@ -3,8 +3,8 @@
 import { InvalidArgumentError, type Command } from "commander";
 
 import type { ProcedureOptions } from "../commands/procedure";
-import { confirmed, described } from "../support/arguments";
-import type { SourceName } from "./source";
+import type { SourceName } from "../migration/source";
+import { confirmed, described } from "./arguments";
 
 /** Parses NAMESPACE/NAME or NAMESPACE/statefulset/NAME. */
 export function sourceName(text: string): SourceName {

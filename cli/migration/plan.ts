@@ -1,16 +1,16 @@
 /** The first plan of `migrate from`: the method, and the settings for the new stack. */
 import { choice, folded } from "../../components/etcd-cluster/config/spelling/scalars";
 import { versionOfImage } from "../../components/etcd-cluster/images/supported-versions";
-import { minorVersion, reasonToCopy, sourceProblems, type Method } from "../migration/method";
-import type { OwnSettings } from "../migration/own-settings";
-import { deriveFlags, deriveSettings, leftBehind, TEMPORARY_KEYS, type Derived } from "../migration/settings";
-import { describeSizes, quotaProblems } from "../migration/sizes";
-import type { Source } from "../migration/source";
-import { validateSettings } from "../migration/validation";
+import type { Plan } from "../plans/plan";
 import type { Change } from "../stack/stack";
 import { Refusal } from "../support/errors";
 import { printable, formatSize } from "../support/output";
-import type { Plan } from "./plan";
+import { minorVersion, reasonToCopy, sourceProblems, type Method } from "./method";
+import type { OwnSettings } from "./own-settings";
+import { deriveFlags, deriveSettings, leftBehind, TEMPORARY_KEYS, type Derived } from "./settings";
+import { describeSizes, quotaProblems } from "./sizes";
+import type { Source } from "./source";
+import { validateSettings } from "./validation";
 
 export interface MigrationPlan extends Plan {
     method: Method;

@@ -2,12 +2,12 @@
 import type { CoreV1Event, V1CronJob, V1Job } from "@kubernetes/client-node";
 
 import { nextRunOf } from "../../components/etcd-cluster/config/cron";
+import { lastBackupFailure } from "../backup/results";
 import type { Cluster } from "../cluster/cluster";
 import { containerStatuses, createdAt } from "../cluster/pods";
 import { jobEndCondition, findObject, podsOfJob, type View } from "../cluster/view";
-import type { Finding } from "../doctor/finding";
 import { formatAge, printable } from "../support/output";
-import { lastBackupFailure } from "./results";
+import type { Finding } from "./finding";
 
 /** How long a run may take to start, and to finish. */
 const START_MS = 300_000;

@@ -3,7 +3,7 @@ import { InvalidArgumentError, type Command } from "commander";
 
 import type { EtcdClusterArgs } from "../../components";
 import type { CheckOptions } from "../commands/check";
-import { described } from "../support/arguments";
+import { described } from "./arguments";
 
 /** The settings that fit the cluster to a platform. Other settings would change what is checked, or reach outside the namespace. */
 const PLATFORM_KEYS: (keyof EtcdClusterArgs)[] = [
