@@ -2,17 +2,9 @@
 import type { ArchiveStatus, ListedWindow } from "../../archiver/protocol";
 import { METRICS_PORT } from "../../components/etcd-cluster/names";
 import { extractError } from "../cluster/kubectl";
-import type { View } from "../cluster/view";
-import type { Finding } from "../doctor/finding";
+import type { ArchiveState, View } from "../cluster/view";
 import { formatAge, printable, table } from "../support/output";
 import { findArchiver, inArchiver, isContinuous } from "./pod";
-
-/** The thresholds of the alerts EtcdArchiveBehind and EtcdArchiveUnverified. */
-const MAX_LAG_SECONDS = 60;
-const FIRST_VERIFICATION_SECONDS = 1800;
-
-/** The archiver's status, or why it has none. */
-export type ArchiveState = ArchiveStatus | { silence: string };
 
 /** Fetches the archiver's status. Undefined without continuous backups. */
 export async function readArchive(view: View): Promise<ArchiveState | undefined> {
@@ -44,50 +36,6 @@ export function describeArchive(archive: ArchiveState, now = Date.now()): string
         ...(gap ? [`  last gap ${ago(gap.time)}: ${gap.reason}`] : []),
         ...problems.map((problem) => `  ${printable(problem)}`),
     ].join("\n");
-}
-
-/** A past gap is no finding, because no command can repair it. */
-export function archiveFinding({ cluster, archive }: View, now: Date): Finding | undefined {
-    if (!archive) {
-        return undefined;
-    }
-    const shared = {
-        data: "The data is safe, but losing all volumes would lose the recent writes.",
-        manual: "docs/continuous-backups.md, 'When the archive has a problem'",
-    };
-    if ("silence" in archive) {
-        const next = cluster.kubectlCommand(
-            `describe deployment,pod --selector etcd-cluster/archiver,k8s-app=${cluster.name}`,
-        );
-        return {
-            id: "archiver-down",
-            problem: `Continuous backups have stopped: ${archive.silence}.`,
-            next,
-            ...shared,
-        };
-    }
-    const { lagSeconds, hasBase, verified, startedAt, verifySeconds, problems } = archive;
-    const cause = problems.length > 0 ? `: ${printable(problems.join("; "))}` : "";
-    const repair = {
-        advice: "Fix the cause. The archiver then catches up by itself.",
-        next: cluster.command("status --watch"),
-        ...shared,
-    };
-    if (lagSeconds > MAX_LAG_SECONDS) {
-        return { id: "archive-behind", problem: `The archive is ${formatAge(lagSeconds)} behind${cause}.`, ...repair };
-    }
-    if (!hasBase && problems.length > 0) {
-        return { id: "archive-unverified", problem: `The newest writes cannot be restored${cause}.`, ...repair };
-    }
-    const passedAt = verified?.time ?? archive.lastVerifiedAt;
-    const age = (now.getTime() - (passedAt ?? startedAt)) / 1000;
-    return age > FIRST_VERIFICATION_SECONDS + (passedAt === undefined ? 0 : 2 * verifySeconds)
-        ? {
-              id: "archive-unverified",
-              problem: `The archive has not been verified for ${formatAge(age)}${cause}.`,
-              ...repair,
-          }
-        : undefined;
 }
 
 /** Lists the recovery windows. Two rows of one cluster ID have a gap between them. */

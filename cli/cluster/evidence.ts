@@ -35,6 +35,10 @@ export const isHealthy = ({ isReady, report }: Member): boolean => isReady && re
 export const isLeaving = ({ pod, claim }: Member): boolean =>
     Boolean(pod?.metadata?.deletionTimestamp ?? claim?.metadata?.deletionTimestamp);
 
+/** The members that serve and whose pods stay. One whose PVC is being deleted counts, because it can still raise an alarm. */
+export const servingMembers = ({ members }: View): Member[] =>
+    members.filter(({ report, pod }) => report?.hasQuorum && report.metrics && !pod?.metadata?.deletionTimestamp);
+
 /** Whether the voters other than this member are known to be a majority that serves and stays. */
 export const quorumSurvives = (view: View, { name }: Member): boolean =>
     isServingQuorum(

@@ -1,10 +1,16 @@
 /** A change to the StatefulSet's pod template that some members do not have. */
 import { isDeepStrictEqual } from "util";
 
-import type { V1Container, V1ControllerRevision, V1PodTemplateSpec } from "@kubernetes/client-node";
+import type {
+    V1Container,
+    V1ControllerRevision,
+    V1Pod,
+    V1PodTemplateSpec,
+    V1StatefulSet,
+} from "@kubernetes/client-node";
 
 import { STAMP } from "../../components/etcd-cluster/names";
-import type { View } from "./view";
+import type { Cluster } from "./cluster";
 
 export interface PendingChange {
     members: string[];
@@ -17,7 +23,11 @@ const IGNORED_ANNOTATIONS = ["kubectl.kubernetes.io/restartedAt", "reloader.stak
 const IGNORED_VARIABLE = /^STAKATER_/;
 
 /** Compares revisions, because admission webhooks change the pods themselves. A revision that cannot be read shows no change. */
-export async function readPendingChange({ cluster, statefulSet, members }: View): Promise<PendingChange | undefined> {
+export async function readPendingChange(
+    cluster: Cluster,
+    members: { name: string; pod?: V1Pod }[],
+    statefulSet?: V1StatefulSet,
+): Promise<PendingChange | undefined> {
     const newest = statefulSet?.status?.updateRevision;
     const staying = members.filter(({ pod }) => pod && !pod.metadata?.deletionTimestamp);
     const revisions = staying.map(({ pod }) => pod!.metadata?.labels?.["controller-revision-hash"] ?? newest);

@@ -1,8 +1,8 @@
 /** One reading of a cluster: its Kubernetes objects, and what its pods report. The commands decide on such a view. */
 import type * as k8s from "@kubernetes/client-node";
 
+import type { ArchiveStatus } from "../../archiver/protocol";
 import { CONTAINER, ordinalsOf, PVC_TEMPLATE } from "../../components/etcd-cluster/names";
-import type { ArchiveState } from "../archive/state";
 import { NoCluster, UsageError } from "../support/errors";
 import { printable } from "../support/output";
 import type { Cluster } from "./cluster";
@@ -10,8 +10,8 @@ import { extractError } from "./kubectl";
 import { readMembership, type Membership } from "./membership";
 import { askOldMembers, type OldMember } from "./old-members";
 import { readPendingChange, type PendingChange } from "./pending-change";
-import { isReady, findObstacle } from "./pods";
 import { parseReport, REPORT_SCRIPT, type PodReport } from "./pod-report";
+import { isReady, findObstacle } from "./pods";
 import { isFence, parseReason, type Code, type Reason } from "./reason";
 
 export interface Member {
@@ -28,6 +28,9 @@ export interface Member {
     /** The hash of the member's data, under alarm CORRUPT; see hashes.ts. */
     hash?: string;
 }
+
+/** The archiver's status, or why it has none. */
+export type ArchiveState = ArchiveStatus | { silence: string };
 
 export interface View {
     cluster: Cluster;
@@ -99,7 +102,7 @@ export async function readView(cluster: Cluster, hurried = false): Promise<View>
         view.oldMembers = await askOldMembers(cluster, name, view.membership.members);
     }
     if (!rolloutState(view)) {
-        view.pendingChange = await readPendingChange(view);
+        view.pendingChange = await readPendingChange(cluster, members, statefulSet);
     }
     return view;
 }
@@ -194,6 +197,12 @@ export function memberAt({ members, cluster }: View, ordinal: number): Member {
 }
 
 export const memberNamed = (view: View, name: string): Member => memberAt(view, Number(name.split("-").at(-1)));
+
+/** The followers, highest ordinal first, and then the leader. */
+export function leaderLast({ members }: Pick<View, "members">): Member[] {
+    const leads = ({ report }: Member) => Number(report?.metrics?.role === "leader");
+    return [...members].sort((a, b) => leads(a) - leads(b) || b.ordinal - a.ordinal);
+}
 
 /** Codes for the reasons that Kubernetes gives a pod or container that does not start. */
 const OBSTACLES: Record<string, Code> = {

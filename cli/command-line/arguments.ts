@@ -3,7 +3,7 @@ import { InvalidArgumentError, Option, type Command } from "commander";
 
 import { millisecondsIn } from "../../components/etcd-cluster/config/spelling/durations";
 import type { Cluster, Selection } from "../cluster/cluster";
-import { selectCluster } from "../cluster/select";
+import { selectCluster } from "../stack/connect";
 
 /** Parses a member's ordinal from a number or a pod's name. */
 export function ordinal(text: string): number {

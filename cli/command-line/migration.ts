@@ -2,8 +2,8 @@
 /* eslint-disable @typescript-eslint/no-require-imports -- no other command needs gRPC or YAML, which take time to load */
 import { InvalidArgumentError, type Command } from "commander";
 
-import type { ProcedureOptions } from "../commands/procedure";
 import type { SourceName } from "../migration/source";
+import type { ProcedureOptions } from "../procedures/procedure";
 import { confirmed, described } from "./arguments";
 
 /** Parses NAMESPACE/NAME or NAMESPACE/statefulset/NAME. */

@@ -1,7 +1,8 @@
 /** `kubectl`: the only way for a printed kubectl command to use a kubeconfig that is stored in a stack. */
 import type { Cluster, Selection } from "../cluster/cluster";
 import { waitForExit } from "../cluster/kubectl";
-import { clusterOfStack, connectThrough, findCluster } from "../cluster/select";
+import { findCluster } from "../cluster/select";
+import { clusterOfStack, connectThrough } from "../stack/connect";
 import { locateConfigured, locateInState } from "../stack/location";
 import { chooseAccess } from "../stack/provider";
 import { Stack } from "../stack/stack";

@@ -13,12 +13,13 @@ import { readOwnAccess, saveOwnSnapshot, withEtcd } from "../migration/tunnel";
 import { withDifferences } from "../migration/verification";
 import { carryOut, type Plan, type Result } from "../plans/plan";
 import { hasQuorum } from "../plans/recoveries";
+import type { ProcedureOptions } from "../procedures/procedure";
 import { locateConfigured, openStack } from "../stack/location";
 import { refuseDependents } from "../stack/refusals";
 import type { Stack } from "../stack/stack";
 import { afterFirstChange, NoCluster, Refusal } from "../support/errors";
 import { quoted, say } from "../support/output";
-import { selectForProcedure, type ProcedureOptions } from "./procedure";
+import { selectForProcedure } from "./procedure";
 
 const LEAVING = [
     "First move all applications back to the old endpoint.",

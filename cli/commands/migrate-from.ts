@@ -1,7 +1,6 @@
 /** `migrate from`: creates this stack's cluster from one of the Bitnami chart, and pauses for the applications. */
 import type { KubernetesObject } from "@kubernetes/client-node";
 
-import { clusterOfStack } from "../cluster/select";
 import { requireSameObjects } from "../migration/binding";
 import { copy } from "../migration/copy";
 import { finish } from "../migration/finish";
@@ -21,12 +20,13 @@ import { findOldAccess, readSource, uidsOf, type SourceName } from "../migration
 import { checkStorageClass } from "../migration/storage-class";
 import { describeTraffic, measureTraffic } from "../migration/traffic";
 import { carryOut, type Plan, type Result } from "../plans/plan";
+import type { ProcedureOptions } from "../procedures/procedure";
+import { clusterOfStack } from "../stack/connect";
 import { locateConfigured, openStack, type Location } from "../stack/location";
 import { refuseArguments, refuseOtherDeletions } from "../stack/refusals";
 import type { Stack } from "../stack/stack";
 import { afterFirstChange, EXIT, Refusal } from "../support/errors";
 import { say } from "../support/output";
-import type { ProcedureOptions } from "./procedure";
 
 export async function migrateFrom(source: SourceName, options: ProcedureOptions): Promise<number> {
     const opened = options.print && options.stack === undefined ? undefined : await openStack(options.stack);

@@ -1,21 +1,16 @@
 /** `rotate` and `migrate`: runs a procedure on the stack, or prints its next step for a program without `etcdStack`. */
-import { type Cluster, type Selection } from "../cluster/cluster";
-import { clusterOfStack, selectCluster } from "../cluster/select";
+import type { Cluster } from "../cluster/cluster";
 import { readView } from "../cluster/view";
 import { appliedSettings } from "../procedures/applied";
 import { findOwnSecret, rotateOwnSecret } from "../procedures/own-secret";
-import { diffSettings, type Procedure } from "../procedures/procedure";
+import { diffSettings, type Procedure, type ProcedureOptions } from "../procedures/procedure";
 import { runProcedure } from "../procedures/run";
+import { clusterOfStack, selectCluster } from "../stack/connect";
 import { locateInState, openStack, seemsConfigured } from "../stack/location";
 import { requireProviderCluster } from "../stack/provider";
 import type { Stack } from "../stack/stack";
-import type { SafetyOptions } from "../plans/plan";
 import { EXIT } from "../support/errors";
 import { print } from "../support/output";
-
-export interface ProcedureOptions extends SafetyOptions, Selection {
-    print?: boolean;
-}
 
 /** The cluster, and its stack if `etcdStack` configures it. */
 export async function selectForProcedure(options: ProcedureOptions): Promise<{ cluster: Cluster; stack?: Stack }> {

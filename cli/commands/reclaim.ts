@@ -1,12 +1,13 @@
 /** `reclaim`: frees space in a full database, and lets writes resume. */
 import type { Cluster } from "../cluster/cluster";
-import { recordLiveBytes } from "../cluster/live-size";
+import { servingMembers } from "../cluster/evidence";
+import { FULL, recordLiveBytes } from "../cluster/live-size";
 import { disrupt } from "../cluster/lock";
 import { RESERVE_BYTES } from "../cluster/pod-report";
 import { hasAlarm, memberNamed, quotaBytes, readView, type View } from "../cluster/view";
 import { tooManyKeys } from "../doctor/database";
 import { carryOut, refuseIfChanged, type Plan, type Result, type SafetyOptions } from "../plans/plan";
-import { FULL, planReclaim, servingMembers } from "../plans/reclaim";
+import { planReclaim } from "../plans/reclaim";
 import { afterFirstChange, EXIT, Refusal } from "../support/errors";
 import { say, formatSize } from "../support/output";
 

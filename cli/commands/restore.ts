@@ -6,6 +6,7 @@ import { chooseBackup } from "../../archiver/catalogue/choice";
 import { parseBackupName } from "../../archiver/catalogue/names";
 import { recordedClusterId, describePoint, resolvePoint } from "../archive/pod";
 import { readListing } from "../backup/listing";
+import { checkSnapshot, upload, UPLOADED } from "../backup/snapshot-file";
 import { parseBackups, type ListedBackup } from "../backup/table";
 import type { Cluster } from "../cluster/cluster";
 import { disrupt } from "../cluster/lock";
@@ -26,7 +27,6 @@ import { startRestoreJob } from "../recovery/restore-job";
 import { afterFirstChange, Refusal, UsageError } from "../support/errors";
 import { say } from "../support/output";
 import { restorePrefix } from "./restore-prefix";
-import { checkSnapshot, upload, UPLOADED } from "./snapshot";
 
 const FROM_BACKUP = "backup:";
 const FROM_ARCHIVE = "archive:";

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "timers/promises";
 import type { V1CronJob } from "@kubernetes/client-node";
 
 import { nextRunOf } from "../../components/etcd-cluster/config/cron";
-import { describeArchive, readArchive, type ArchiveState } from "../archive/state";
+import { describeArchive, readArchive } from "../archive/state";
 import { describeResults, NOT_SCHEDULED, type Results } from "../backup/results";
 import { findFirstExpiry } from "../cluster/certificates";
 import type { Cluster } from "../cluster/cluster";
@@ -22,6 +22,7 @@ import {
     memberReason,
     desiredReplicas,
     rolloutState,
+    type ArchiveState,
     type Member,
     type View,
 } from "../cluster/view";
@@ -96,7 +97,7 @@ export async function status(cluster: Cluster, options: OutputOptions & { watch?
 async function readStatus(cluster: Cluster): Promise<Status> {
     const view = await readView(cluster, true);
     // The StatefulSet also counts pods whose revision differs only by an annotation, for which no rollout restarts them.
-    const pendingChange = await readPendingChange(view);
+    const pendingChange = await readPendingChange(cluster, view.members, view.statefulSet);
     return buildStatus({ ...view, pendingChange, archive: await readArchive(view) });
 }
 

@@ -1,4 +1,4 @@
-/** Checks the scheduled backups by their result: the age of the newest verified one. */
+/** The findings about backups. Scheduled ones are checked by their result: the age of the newest verified one. */
 import type { CoreV1Event, V1CronJob, V1Job } from "@kubernetes/client-node";
 
 import { nextRunOf } from "../../components/etcd-cluster/config/cron";
@@ -14,6 +14,10 @@ const START_MS = 300_000;
 const FINISH_MS = 3_600_000;
 /** A node's clock may be behind that of the CronJob's controller. */
 const SKEW_MS = 30_000;
+
+/** The thresholds of the alerts EtcdArchiveBehind and EtcdArchiveUnverified. */
+const MAX_LAG_SECONDS = 60;
+const FIRST_VERIFICATION_SECONDS = 1800;
 
 export function overdueFinding(view: View, warnings: CoreV1Event[], now: Date): Finding | undefined {
     const cronJob = findObject(view, "CronJob", view.cluster.names.backup);
@@ -87,4 +91,48 @@ function explain(
         advice: "This takes a backup, or shows what stops it.",
         next: cluster.command("backup now"),
     };
+}
+
+/** A past gap is no finding, because no command can repair it. */
+export function archiveFinding({ cluster, archive }: View, now: Date): Finding | undefined {
+    if (!archive) {
+        return undefined;
+    }
+    const shared = {
+        data: "The data is safe, but losing all volumes would lose the recent writes.",
+        manual: "docs/continuous-backups.md, 'When the archive has a problem'",
+    };
+    if ("silence" in archive) {
+        const next = cluster.kubectlCommand(
+            `describe deployment,pod --selector etcd-cluster/archiver,k8s-app=${cluster.name}`,
+        );
+        return {
+            id: "archiver-down",
+            problem: `Continuous backups have stopped: ${archive.silence}.`,
+            next,
+            ...shared,
+        };
+    }
+    const { lagSeconds, hasBase, verified, startedAt, verifySeconds, problems } = archive;
+    const cause = problems.length > 0 ? `: ${printable(problems.join("; "))}` : "";
+    const repair = {
+        advice: "Fix the cause. The archiver then catches up by itself.",
+        next: cluster.command("status --watch"),
+        ...shared,
+    };
+    if (lagSeconds > MAX_LAG_SECONDS) {
+        return { id: "archive-behind", problem: `The archive is ${formatAge(lagSeconds)} behind${cause}.`, ...repair };
+    }
+    if (!hasBase && problems.length > 0) {
+        return { id: "archive-unverified", problem: `The newest writes cannot be restored${cause}.`, ...repair };
+    }
+    const passedAt = verified?.time ?? archive.lastVerifiedAt;
+    const age = (now.getTime() - (passedAt ?? startedAt)) / 1000;
+    return age > FIRST_VERIFICATION_SECONDS + (passedAt === undefined ? 0 : 2 * verifySeconds)
+        ? {
+              id: "archive-unverified",
+              problem: `The archive has not been verified for ${formatAge(age)}${cause}.`,
+              ...repair,
+          }
+        : undefined;
 }

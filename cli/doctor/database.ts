@@ -1,12 +1,11 @@
 /** The findings about the database: its alarms and its size. */
-import { isHealthy } from "../cluster/evidence";
+import { isHealthy, servingMembers } from "../cluster/evidence";
 import { wrongMembers } from "../cluster/hashes";
-import { liveBytes } from "../cluster/live-size";
+import { FULL, liveBytes } from "../cluster/live-size";
 import { isRollbackAlarm } from "../cluster/membership";
 import { RESERVE_BYTES } from "../cluster/pod-report";
 import { findRequest } from "../cluster/recovery-request";
 import { hasAlarm, largestDbSize, quotaBytes, type View } from "../cluster/view";
-import { FULL, servingMembers } from "../plans/reclaim";
 import { compareHashes } from "./advice";
 import { SAFE, type Advice, type Found } from "./finding";
 import { resumingCommand } from "./unfinished";

@@ -2,14 +2,13 @@
 import type { CoreV1Event } from "@kubernetes/client-node";
 
 import { REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
-import { archiveFinding } from "../archive/state";
 import { lastBackupFailure, NOT_SCHEDULED } from "../backup/results";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, isHealthy, isUnseen } from "../cluster/evidence";
 import { findPodFailure, oldestFirst } from "../cluster/pods";
 import { hasAlarm, findObject, desiredReplicas, podsOfJob, rolloutState, type View } from "../cluster/view";
 import { printable } from "../support/output";
-import { overdueFinding } from "./backups";
+import { archiveFinding, overdueFinding } from "./backups";
 import { dueCertificate, expiredElsewhere, expiredOnMembers } from "./certificates";
 import { alarms, quotaLow } from "./database";
 import { SAFE, type Finding, type Found } from "./finding";

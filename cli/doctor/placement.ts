@@ -2,8 +2,7 @@
 import type { V1Pod } from "@kubernetes/client-node";
 
 import { isHealthy } from "../cluster/evidence";
-import type { View } from "../cluster/view";
-import { leaderLast } from "../plans/repairs";
+import { leaderLast, type View } from "../cluster/view";
 import type { Found } from "./finding";
 
 /** Reading Nodes needs more than namespace permissions, so only the cluster's pods can show that there are several nodes. */

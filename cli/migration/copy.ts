@@ -2,12 +2,12 @@
 import * as fs from "fs";
 import { setTimeout as sleep } from "timers/promises";
 
+import { upload } from "../backup/snapshot-file";
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
 import { COPY_NAME } from "../cluster/old-members";
 import { DATA_ROOT } from "../cluster/pod-report";
 import { memberAt, readView, type View } from "../cluster/view";
-import { upload } from "../commands/snapshot";
 import { Refusal } from "../support/errors";
 import { printable, say, sayOnce } from "../support/output";
 import { alarmProblems } from "./chart-changes";

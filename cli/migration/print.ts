@@ -1,8 +1,9 @@
 /** `migrate from` for the user's own program: prints the next change, and makes none. */
+import { UPLOADED } from "../backup/snapshot-file";
 import type { Cluster } from "../cluster/cluster";
-import { connectThrough, findCluster } from "../cluster/select";
-import type { ProcedureOptions } from "../commands/procedure";
-import { UPLOADED } from "../commands/snapshot";
+import { findCluster } from "../cluster/select";
+import type { ProcedureOptions } from "../procedures/procedure";
+import { connectThrough } from "../stack/connect";
 import type { Location } from "../stack/location";
 import { EXIT } from "../support/errors";
 import { print } from "../support/output";

@@ -1,9 +1,9 @@
 /** The stack's config records the stage of `migrate from`, so that the same command continues after a pause or a kill. */
 import type { Cluster, Selection } from "../cluster/cluster";
-import { connectThrough } from "../cluster/select";
+import { PROGRESS_KEY } from "../procedures/run";
+import { connectThrough } from "../stack/connect";
 import type { Location } from "../stack/location";
 import { requireProviderCluster } from "../stack/provider";
-import { PROGRESS_KEY } from "../procedures/run";
 import type { Change, Stack } from "../stack/stack";
 import { Refusal, UsageError } from "../support/errors";
 import { quoted } from "../support/output";

@@ -6,11 +6,11 @@ import { text } from "stream/consumers";
 import { pipeline } from "stream/promises";
 
 import { Connection } from "../../archiver/etcd/connection";
+import { checkSnapshot, type Snapshot } from "../backup/snapshot-file";
 import type { Cluster } from "../cluster/cluster";
 import { Forward } from "../cluster/forward";
 import { succeeding } from "../cluster/kubectl";
 import type { View } from "../cluster/view";
-import { checkSnapshot, type Snapshot } from "../commands/snapshot";
 import { Refusal } from "../support/errors";
 
 export interface Access {

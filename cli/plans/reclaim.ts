@@ -1,16 +1,9 @@
 /** The plan of `reclaim`. */
-import { cannotSee, isLeaving, isServingQuorum, isUnseen, quorumSurvives } from "../cluster/evidence";
+import { cannotSee, isLeaving, isServingQuorum, isUnseen, quorumSurvives, servingMembers } from "../cluster/evidence";
 import { isRollbackAlarm } from "../cluster/membership";
-import { hasAlarm, memberReason, type Member, type View } from "../cluster/view";
+import { hasAlarm, leaderLast, memberReason, type View } from "../cluster/view";
 import type { Plan } from "./plan";
-import { leaderLast, refusal, refuseIfBusy } from "./repairs";
-
-/** Above this share of the quota, the alarm would return at once. The defragmentation Job uses the same limit. */
-export const FULL = 0.9;
-
-/** A member whose PVC is being deleted still serves, and would raise the alarm again. */
-export const servingMembers = ({ members }: View): Member[] =>
-    members.filter(({ report, pod }) => report?.hasQuorum && report.metrics && !pod?.metadata?.deletionTimestamp);
+import { refusal, refuseIfBusy } from "./repairs";
 
 export function planReclaim(view: View): Plan {
     refuseReclaim(view);

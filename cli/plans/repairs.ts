@@ -13,19 +13,22 @@ import {
 import { wrongMembers } from "../cluster/hashes";
 import { findPendingRequest } from "../cluster/recovery-request";
 import { findUnlockedJob } from "../cluster/versions";
-import { etcdTemplate, hasAlarm, memberAt, memberReason, rolloutState, type Member, type View } from "../cluster/view";
+import {
+    etcdTemplate,
+    hasAlarm,
+    leaderLast,
+    memberAt,
+    memberReason,
+    rolloutState,
+    type Member,
+    type View,
+} from "../cluster/view";
 import { Refusal } from "../support/errors";
 import { volumeDeletion, type Plan } from "./plan";
 
 export const refusal = ({ cluster }: View, why: string): Refusal => new Refusal(why, cluster.command("doctor"));
 
 export const isSmall = ({ members }: View): boolean => members.length <= 2;
-
-/** The followers, highest ordinal first, and then the leader. */
-export function leaderLast({ members }: Pick<View, "members">): Member[] {
-    const leads = ({ report }: Member) => Number(report?.metrics?.role === "leader");
-    return [...members].sort((a, b) => leads(a) - leads(b) || b.ordinal - a.ordinal);
-}
 
 /** Refuses during a recovery or a Job that takes no lock, unless the member is down: that work is probably waiting for its repair. */
 export function refuseIfBusy(view: View, member: Member): void {

@@ -2,11 +2,16 @@
 import { isDeepStrictEqual } from "util";
 
 import type { PublishedSettings } from "../../components/etcd-cluster/rollout/published-settings";
-import type { Cluster } from "../cluster/cluster";
+import type { Cluster, Selection } from "../cluster/cluster";
+import type { SafetyOptions } from "../plans/plan";
 import type { Change, Stack } from "../stack/stack";
 
 /** `isRotating` means that the root password's Secret also holds the previous password. */
 export type Settings = PublishedSettings & { isRotating?: boolean };
+
+export interface ProcedureOptions extends SafetyOptions, Selection {
+    print?: boolean;
+}
 
 export interface Step {
     /** What the update does, as a sentence. */
