@@ -3,12 +3,12 @@ import { CommanderError } from "commander";
 
 import { createProgram } from "./program";
 import { EXIT, chooseExitCode } from "./support/errors";
-import { say } from "./support/output";
+import { log } from "./support/output";
 
 process.stdout.on("error", ({ code, message }: NodeJS.ErrnoException) => {
     // A reader such as `head` may close the pipe early.
     if (code !== "EPIPE") {
-        say(`error: cannot write the output: ${message}`);
+        log(`error: cannot write the output: ${message}`);
         process.exitCode = EXIT.failed;
     }
     process.exit();
@@ -21,6 +21,6 @@ program.parseAsync().catch((error: Error) => {
         process.exitCode = error.exitCode === 0 ? EXIT.ok : EXIT.usage;
         return;
     }
-    say(process.env.DEBUG ? (error.stack ?? String(error)) : `error: ${error.message}`);
+    log(process.env.DEBUG ? (error.stack ?? String(error)) : `error: ${error.message}`);
     process.exitCode = chooseExitCode(error, program.args[0]);
 });

@@ -18,11 +18,11 @@ export const saveDifferences = (differences: AsyncIterable<Difference>, file: st
 
 export async function* readDifferences(
     file: string,
-    isWanted: (difference: Difference) => boolean = () => true,
+    filter: (difference: Difference) => boolean = () => true,
 ): AsyncGenerator<Difference> {
     for await (const line of createInterface({ input: fs.createReadStream(file), crlfDelay: Infinity })) {
         if (line.trim() !== "") {
-            yield* [parse(line, file)].filter(isWanted);
+            yield* [parse(line, file)].filter(filter);
         }
     }
 }

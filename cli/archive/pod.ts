@@ -13,7 +13,7 @@ import { extractError, waitForExit } from "../cluster/kubectl";
 import { createdAt } from "../cluster/pods";
 import { findObject, type Objects, type View } from "../cluster/view";
 import { Refusal, UsageError } from "../support/errors";
-import { printable, say } from "../support/output";
+import { printable, log } from "../support/output";
 
 export const isContinuous = (view: Objects): boolean =>
     findObject(view, "Job", view.cluster.names.replayTemplate) !== undefined;
@@ -58,7 +58,7 @@ export async function* query<T>(view: Objects, args: string[], input?: Readable)
         if (progress === undefined) {
             failure += `${line.replace(/^error: /, "")}\n`;
         } else {
-            say(`  ${printable(progress)}`);
+            log(`  ${printable(progress)}`);
         }
     });
     let isComplete = false;

@@ -9,7 +9,7 @@ import type { V1Job, V1Pod, V1PodTemplate } from "@kubernetes/client-node";
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
 import { findPodFailure, pollJob } from "../cluster/pods";
-import { formatAge, say, sayOnce } from "../support/output";
+import { formatAge, log, logOnce } from "../support/output";
 import { copyPodTemplate } from "./template";
 
 /** In milliseconds: how long the pod may take to start and to finish, and the time between polls. */
@@ -33,13 +33,13 @@ export async function readListing(cluster: Cluster, bases: "all" | "newest" = "a
     try {
         const input = JSON.stringify(buildListingJob(name, template, limits));
         await succeeding(kubectl.run(["create", "--filename", "-"], { input }), `create Job ${name}`);
-        say(`- Job ${name} is reading the store`);
+        log(`- Job ${name} is reading the store`);
         const pod = await waitForPod(cluster, name, limits, interrupted.signal);
         return await succeeding(kubectl.run(["logs", pod, "--container", CONTAINER]), `read the log of pod ${pod}`);
     } finally {
         const { status, stderr } = await kubectl.run(["delete", "job", name, "--ignore-not-found", "--wait=false"]);
         if (status !== 0) {
-            say(`warning: cannot delete Job ${name}. If it exists, it expires by itself: ${stderr.trim()}`);
+            log(`warning: cannot delete Job ${name}. If it exists, it expires by itself: ${stderr.trim()}`);
         }
         SIGNALS.forEach((signal) => process.removeListener(signal, interrupt));
     }
@@ -76,7 +76,7 @@ function buildListingJob(name: string, { metadata, template }: V1PodTemplate, li
 /** Returns the name of the Job's pod once it has succeeded. Reports each obstacle when it appears. */
 async function waitForPod(cluster: Cluster, job: string, limits: Limits, interrupted: AbortSignal): Promise<string> {
     const began = performance.now();
-    const report = sayOnce();
+    const report = logOnce();
     let pod: V1Pod | undefined;
     for (; !interrupted.aborted; await sleep(limits.poll)) {
         const { pods, obstacle } = await pollJob(cluster, job);

@@ -6,7 +6,7 @@ import type { V1ContainerStatus, V1Job, V1Pod } from "@kubernetes/client-node";
 import type { Cluster } from "../cluster/cluster";
 import { containerStatuses, pollJob } from "../cluster/pods";
 import { jobEndCondition } from "../cluster/view";
-import { formatAge, say, sayOnce } from "../support/output";
+import { formatAge, log, logOnce } from "../support/output";
 import { NOT_SCHEDULED } from "./results";
 
 /** Descriptions of the steps. Containers that only copy tools are reported only if they fail. */
@@ -18,7 +18,7 @@ const STEPS: Record<string, string> = {
 };
 
 /** How long the command follows the Job. The Job itself may wait for a node until the next scheduled run. */
-const PATIENCE_MS = 3_600_000;
+const TIMEOUT_MS = 3_600_000;
 
 export async function runBackup(cluster: Cluster): Promise<{ job: string; failure?: string }> {
     const cronJob = cluster.names.backup;
@@ -36,14 +36,14 @@ export async function runBackup(cluster: Cluster): Promise<{ job: string; failur
                 : "backups are not enabled for this cluster. See docs/backups.md, 'Enable backups'";
         throw new Error(`${hint}. ${created.stderr.trim()}`);
     }
-    say(`- Job ${job} is taking a backup. Ctrl-C does not stop the Job.`);
+    log(`- Job ${job} is taking a backup. Ctrl-C does not stop the Job.`);
     return { job, failure: await follow(cluster, job) };
 }
 
 /** Shows the Job's progress until it finishes. Returns why it failed, if it did. */
 async function follow(cluster: Cluster, name: string): Promise<string | undefined> {
-    const report = sayOnce();
-    for (const end = performance.now() + PATIENCE_MS; performance.now() < end; await sleep(1000)) {
+    const report = logOnce();
+    for (const end = performance.now() + TIMEOUT_MS; performance.now() < end; await sleep(1000)) {
         // Read the Job first: once it has finished, the status of its pods is final. The API server may be briefly unavailable.
         const job = await cluster.get<V1Job>("job", name).catch((): V1Job => ({}));
         if (!job) {

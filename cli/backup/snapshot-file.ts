@@ -7,7 +7,7 @@ import { extractError, waitForExit, succeeding } from "../cluster/kubectl";
 import { DATA_ROOT, RESERVE_BYTES } from "../cluster/pod-report";
 import type { Member } from "../cluster/view";
 import { Refusal, UsageError } from "../support/errors";
-import { say, formatSize } from "../support/output";
+import { log, formatSize } from "../support/output";
 
 /** An uploaded file's name on the volume. It is fixed, so that no upload can replace one of the member's own files. */
 export const UPLOADED = "snapshot.db";
@@ -39,7 +39,7 @@ export async function upload(
             `the volume of ${name} is too small for this file. See docs/disaster-recovery.md, 'The backup does not fit'.`,
         );
     }
-    say(`- uploading ${formatSize(size)} to ${name}`);
+    log(`- uploading ${formatSize(size)} to ${name}`);
     const descriptor = fs.openSync(file, "r");
     await transfer(
         cluster,
@@ -59,7 +59,7 @@ export async function transfer(
     const child = cluster.kubectl.start(args, [...stdio, "pipe"]);
     let stderr = "";
     child.stderr!.on("data", (data: Buffer) => (stderr += data));
-    const timer = setInterval(() => say(`  ${progress()}`), PROGRESS_MS);
+    const timer = setInterval(() => log(`  ${progress()}`), PROGRESS_MS);
     if ((await waitForExit(child).finally(() => clearInterval(timer))) !== 0) {
         throw new Error(`the transfer failed: ${extractError(stderr)}`);
     }

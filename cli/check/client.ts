@@ -77,16 +77,16 @@ export class Client {
         await this.run(LOAD, "write the data");
     }
 
-    hashOfData(): Promise<string> {
+    readDataHash(): Promise<string> {
         return this.run(HASH, "read the data");
     }
 
-    async acknowledged(): Promise<Write[]> {
+    async readAcknowledged(): Promise<Write[]> {
         const log = await succeeding(this.cluster.kubectl.run(["logs", POD, "-c", CONTAINER]), "read the client's log");
         return [...log.matchAll(/^(\d+) ([\d.]+)\n/gm)].map(([, n, time]) => ({ key: `/writes/${n}`, time: +time! }));
     }
 
-    async storedKeys(): Promise<Set<string>> {
+    async readStoredKeys(): Promise<Set<string>> {
         return new Set(
             (await this.run(`sh ${ETCDCTL} get --prefix --keys-only /writes/`, "read the keys")).split("\n"),
         );

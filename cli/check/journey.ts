@@ -11,7 +11,7 @@ import { collect } from "../cluster/kubectl";
 import { isHealthy } from "../cluster/evidence";
 import { memberAt, readView, type Member, type View } from "../cluster/view";
 import { awaitSuccessor, awaitView, deleteVolume } from "../cluster/wait";
-import { say } from "../support/output";
+import { log } from "../support/output";
 import { Client, type Write } from "./client";
 import type { ThrowawayStack } from "./stack";
 
@@ -56,7 +56,7 @@ export class Journey {
     async explain(): Promise<void> {
         if (await readView(this.cluster).catch(() => undefined)) {
             for (const words of [["doctor"], ["report", `${this.cluster.namespace}-report.json`]]) {
-                say((await this.command(words)).output);
+                log((await this.command(words)).output);
             }
         }
     }
@@ -68,13 +68,13 @@ export class Journey {
     private async load(): Promise<void> {
         await this.client.start(await readView(this.cluster));
         await this.client.load();
-        this.hash = await this.client.hashOfData();
+        this.hash = await this.client.readDataHash();
     }
 
     private async change(changes: EtcdClusterArgs): Promise<View> {
         this.args = { ...this.args, ...changes };
         await this.stack.up(this.args);
-        return this.healthy();
+        return this.awaitHealthy();
     }
 
     private async restartAll(): Promise<void> {
@@ -91,7 +91,7 @@ export class Journey {
         const member = memberAt(await readView(this.cluster), 1);
         await deleteVolume(this.cluster, member);
         await awaitSuccessor(this.cluster, member);
-        const { membership } = await this.healthy();
+        const { membership } = await this.awaitHealthy();
         if (membership!.members.some(({ id }) => id === member.report?.metrics?.id)) {
             throw new Error(`${member.name} has kept its member ID, although its PVC was deleted`);
         }
@@ -107,7 +107,7 @@ export class Journey {
             spec: { accessModes, resources, storageClassName },
         });
         await this.change({ backup: BACKUP });
-        this.backedUp = await this.client.acknowledged();
+        this.backedUp = await this.client.readAcknowledged();
         await this.succeed("backup", "now");
     }
 
@@ -118,26 +118,26 @@ export class Journey {
             await awaitSuccessor(this.cluster, member, ({ report }) => report?.hasData === false);
         }
         await this.succeed("restore", "backup:latest", "--yes");
-        await this.healthy();
-        await this.nextWrite();
+        await this.awaitHealthy();
+        await this.awaitNextWrite();
         await this.verify(this.backedUp);
     }
 
     private async underLoad(work: () => Promise<unknown>): Promise<Measured> {
-        const first = (await this.nextWrite()).length - 1;
+        const first = (await this.awaitNextWrite()).length - 1;
         await work();
-        const writes = await this.nextWrite();
+        const writes = await this.awaitNextWrite();
         await this.verify(writes);
         const gaps = writes.slice(first + 1).map(({ time }, index) => time - writes[first + index]!.time);
         return { writes: gaps.length, gap: Number(Math.max(...gaps).toFixed(1)) };
     }
 
     /** Waits for one more acknowledged write, and returns all of them. */
-    private async nextWrite(): Promise<Write[]> {
-        const { length } = await this.client.acknowledged();
+    private async awaitNextWrite(): Promise<Write[]> {
+        const { length } = await this.client.readAcknowledged();
         for (let second = 0; second < RESUME_SECONDS; second++) {
             await sleep(1000, undefined, { signal: this.signal });
-            const writes = await this.client.acknowledged();
+            const writes = await this.client.readAcknowledged();
             if (writes.length > length) {
                 return writes;
             }
@@ -148,17 +148,17 @@ export class Journey {
     }
 
     private async verify(acknowledged: Write[]): Promise<void> {
-        const stored = await this.client.storedKeys();
+        const stored = await this.client.readStoredKeys();
         const lost = acknowledged.filter(({ key }) => !stored.has(key));
         if (lost.length > 0) {
             throw new Error(`${lost.length} acknowledged writes are missing, such as ${lost[0]!.key}`);
         }
-        if ((await this.client.hashOfData()) !== this.hash) {
+        if ((await this.client.readDataHash()) !== this.hash) {
             throw new Error("the data differs from the data that was loaded");
         }
     }
 
-    private healthy(): Promise<View> {
+    private awaitHealthy(): Promise<View> {
         const { replicas } = this.args;
         return awaitView(this.cluster, "healthy members", ({ members, membership }) => {
             const voters = membership?.members.filter(({ isLearner }) => !isLearner);

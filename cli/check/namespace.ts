@@ -4,12 +4,12 @@ import type { V1PersistentVolume } from "@kubernetes/client-node";
 import type { Cluster } from "../cluster/cluster";
 import { extractError } from "../cluster/kubectl";
 import { Refusal } from "../support/errors";
-import { say } from "../support/output";
+import { log } from "../support/output";
 
 /** Longer than the members' grace period, plus the time to detach their volumes. */
 const DELETION_SECONDS = 600;
 
-export async function versionOfKubernetes({ kubectl }: Cluster): Promise<string> {
+export async function fetchKubernetesVersion({ kubectl }: Cluster): Promise<string> {
     const { status, stdout, stderr } = await kubectl.run(["get", "--raw", "/version"]);
     if (status !== 0) {
         throw new Error(
@@ -46,6 +46,6 @@ export async function deleteNamespace(cluster: Cluster): Promise<void> {
         .filter(({ spec }) => spec?.persistentVolumeReclaimPolicy === "Retain")
         .map(({ metadata }) => metadata!.name);
     if (kept.length > 0) {
-        say(`The StorageClass retains volumes. Delete these PersistentVolumes and their disks: ${kept.join(" ")}`);
+        log(`The StorageClass retains volumes. Delete these PersistentVolumes and their disks: ${kept.join(" ")}`);
     }
 }

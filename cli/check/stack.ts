@@ -8,7 +8,7 @@ import { LocalWorkspace, type Stack, type UpOptions } from "@pulumi/pulumi/autom
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../components";
 import type { Selection } from "../cluster/cluster";
-import { sayOnce } from "../support/output";
+import { logOnce } from "../support/output";
 
 /** These variables would select the user's own stack, configuration file or secrets. */
 const USERS_STACK = /^PULUMI_(STACK|CONFIG.*|OPTION_.*)$/;
@@ -17,7 +17,7 @@ const USERS_STACK = /^PULUMI_(STACK|CONFIG.*|OPTION_.*)$/;
 const STARTING = /containers with (incomplete|unready) status|PodInitializing/;
 
 export class ThrowawayStack {
-    private readonly report = sayOnce();
+    private readonly report = logOnce();
 
     private constructor(
         private readonly stack: Stack,

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "timers/promises";
 
 import { CLIENT_PORT } from "../../components/etcd-cluster/names";
 import { interruptIfOrphaned } from "../support/orphans";
-import { say } from "../support/output";
+import { log } from "../support/output";
 import type { Cluster } from "./cluster";
 import { waitForExit } from "./kubectl";
 
@@ -57,7 +57,7 @@ export class Forward {
                 const pod = await this.choosePod();
                 signal.throwIfAborted();
                 await this.start(pod, port);
-                return say(`- reconnected to ${pod}`);
+                return log(`- reconnected to ${pod}`);
             } catch {
                 await sleep(1000, undefined, { signal }).catch(() => {});
             }

@@ -2,7 +2,7 @@
 import { hasAlarm, type View } from "./view";
 
 /** Returns the view with each serving member's hash, if alarm CORRUPT is raised. */
-export async function withHashes(view: View): Promise<View> {
+export async function fetchHashes(view: View): Promise<View> {
     if (!hasAlarm(view, "CORRUPT")) {
         return view;
     }

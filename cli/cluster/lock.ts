@@ -12,7 +12,7 @@ import type { V1ConfigMap } from "@kubernetes/client-node";
 
 import { REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
 import { Refusal } from "../support/errors";
-import { printable, sayOnce } from "../support/output";
+import { printable, logOnce } from "../support/output";
 import type { Cluster } from "./cluster";
 import { succeeding, withGuard } from "./kubectl";
 import type { View } from "./view";
@@ -39,7 +39,7 @@ export async function disrupt<T>(
     decide: (view: View) => Decision<T> | Promise<Decision<T>>,
 ): Promise<T> {
     const own = `etcd-cluster ${purpose} on ${os.hostname()} (${randomBytes(3).toString("hex")})`;
-    const report = sayOnce();
+    const report = logOnce();
     let seen = { value: undefined as string | undefined, since: performance.now() };
     let act: () => Promise<T>;
     let taken: Stopwatch;
@@ -61,7 +61,7 @@ export async function disrupt<T>(
         taken = startStopwatch();
         return write(cluster, (current) => current === value, own);
     });
-    return hold(cluster, own, taken!, act!);
+    return runWithLock(cluster, own, taken!, act!);
 }
 
 /** Returns the elapsed milliseconds. */
@@ -75,7 +75,7 @@ function startStopwatch(): Stopwatch {
 }
 
 /** Renews the lock while `act` runs, and then releases it. */
-async function hold<T>(cluster: Cluster, own: string, taken: Stopwatch, act: () => Promise<T>): Promise<T> {
+async function runWithLock<T>(cluster: Cluster, own: string, taken: Stopwatch, act: () => Promise<T>): Promise<T> {
     let sinceWrite = taken;
     let isLost = false;
     let renewals = Promise.resolve();

@@ -75,7 +75,7 @@ export function parseReport(text: string): PodReport {
     const label = (key: string) => lines.find((line) => line.startsWith(`${key}{`))?.split('"')[1];
     const id = label("etcd_server_id");
     const [own, ...others] = (text.match(/-----BEGIN CERTIFICATE-----[^]*?-----END CERTIFICATE-----/g) ?? []).map(
-        parsed,
+        parseCertificate,
     );
     // A bundle may also hold an expired copy of the issuing CA.
     const issuers = others.filter((each) => each && own?.checkIssued(each)).map((each) => new Date(each!.validTo));
@@ -114,7 +114,7 @@ export function parseReport(text: string): PodReport {
 }
 
 /** Returns undefined for a damaged certificate, which must not hide the rest of the report. */
-function parsed(certificate: string): X509Certificate | undefined {
+function parseCertificate(certificate: string): X509Certificate | undefined {
     try {
         return new X509Certificate(certificate);
     } catch {

@@ -89,7 +89,7 @@ export const describeRequest = (request: Request): string =>
     );
 
 /** Writes the request. Fails if another was written since the view was read. The view must have the report of a pod. */
-export async function makeRequest(view: View, request: Request): Promise<void> {
+export async function createRequest(view: View, request: Request): Promise<void> {
     const pulumis = pulumiRequestMap(view)!;
     const supersedes = pulumis.metadata?.annotations?.[RECOVER_FROM] ?? "";
     // Pods of earlier versions ignore the expiry, so their request gets none and stays visible as pending.

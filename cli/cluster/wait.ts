@@ -1,7 +1,7 @@
 /** Waits for a state of the cluster, and reports what the members are doing meanwhile. */
 import { setTimeout as sleep } from "timers/promises";
 
-import { sayOnce } from "../support/output";
+import { logOnce } from "../support/output";
 import type { Cluster } from "./cluster";
 import { byState, isHealthy } from "./evidence";
 import type { Code } from "./reason";
@@ -11,7 +11,7 @@ const POLL_MS = 2000;
 /** A member may have to receive a database of many gigabytes. */
 export const LIMIT_MINUTES = 30;
 /** Members pass through these states in every recovery. The caller reports a state that lasts. */
-const IN_PASSING: Code[] = ["wait-recovery-blocked", "wait-voters", "queued"];
+const TRANSIENT: Code[] = ["wait-recovery-blocked", "wait-voters", "queued"];
 
 /** Returns the first view for which `isDone` holds. A failed reading is retried, because the API server may be down briefly. */
 export async function awaitView(
@@ -19,7 +19,7 @@ export async function awaitView(
     goal: string,
     isDone: (view: View) => boolean | Promise<boolean>,
 ): Promise<View> {
-    const report = sayOnce();
+    const report = logOnce();
     const end = performance.now() + LIMIT_MINUTES * 60_000;
     while (performance.now() < end) {
         const view = await readView(cluster).catch((error: Error) => report(error.message));
@@ -30,7 +30,7 @@ export async function awaitView(
             // The advice after the first sentence is for a reader who is not already waiting.
             const { code, text } = memberReason(member);
             const reason = code === "silent" ? "the pod does not answer" : text.split(". ")[0]!;
-            report(`${member.name}: ${IN_PASSING.includes(code) ? "waiting for an earlier step" : reason}`);
+            report(`${member.name}: ${TRANSIENT.includes(code) ? "waiting for an earlier step" : reason}`);
         }
         await sleep(POLL_MS);
     }

@@ -7,11 +7,11 @@ import { parseBackups, backupTable } from "../backup/table";
 import type { Cluster } from "../cluster/cluster";
 import type { Objects } from "../cluster/view";
 import { EXIT } from "../support/errors";
-import { print, say, type OutputOptions } from "../support/output";
+import { print, log, type OutputOptions } from "../support/output";
 
 export async function backUpNow(cluster: Cluster, options: OutputOptions): Promise<number> {
     const { job, failure } = await runBackup(cluster);
-    say(
+    log(
         failure
             ? `- failed: ${failure}. The etcd cluster was not changed. See docs/backups.md, 'When a backup fails'.`
             : "- done",
@@ -38,22 +38,22 @@ export async function listBackups(cluster: Cluster, options: OutputOptions & { w
         print(options, backups, backupTable(backups));
     }
     for (const { name } of backups.filter(({ manifest }) => !manifest)) {
-        say(
+        log(
             `warning: the manifest of ${name} cannot be read, or is not a JSON object. That backup may be damaged, or in a cold storage class`,
         );
     }
-    say(
+    log(
         backups.length === 0
             ? "- the store has no verified backup. If you expected one, check the bucket and its prefix."
             : `- to restore one: ${cluster.command("restore SOURCE")}`,
     );
     if (backups.length > 0 && options.output !== "json") {
-        say("- for all fields, and all snapshots that continuous backups have taken, add -o json");
+        log("- for all fields, and all snapshots that continuous backups have taken, add -o json");
     }
     if (isContinuous(view) && options.output !== "json") {
         const text = windows ? windowTable(await windows) : "unknown, because the archiver is not running";
         print(options, undefined, `\nContinuous backups:\n${text}`);
-        say(`- to restore a point in a window: ${cluster.command("restore --to TIME")}`);
+        log(`- to restore a point in a window: ${cluster.command("restore --to TIME")}`);
     }
     return EXIT.ok;
 }

@@ -4,13 +4,13 @@ import { once, setMaxListeners } from "events";
 
 import type { EtcdClusterArgs } from "../../components";
 import { Journey, type Measured } from "../check/journey";
-import { createNamespace, deleteNamespace, versionOfKubernetes } from "../check/namespace";
+import { createNamespace, deleteNamespace, fetchKubernetesVersion } from "../check/namespace";
 import { ThrowawayStack } from "../check/stack";
 import { summarize, type StepResult } from "../check/summary";
 import type { Selection } from "../cluster/cluster";
 import { findCluster } from "../cluster/select";
 import { EXIT, UsageError } from "../support/errors";
-import { print, say, type OutputOptions } from "../support/output";
+import { print, log, type OutputOptions } from "../support/output";
 
 export interface CheckOptions extends Selection, OutputOptions {
     set?: EtcdClusterArgs;
@@ -26,23 +26,23 @@ export async function check(options: CheckOptions): Promise<number> {
             "the check creates its own namespace and cluster, so it takes neither -n nor --name nor --stack.",
         );
     }
-    const signal = interruption();
+    const signal = abortOnSignals();
     const place = { name: "check", namespace: `etcd-check-${randomBytes(4).toString("hex")}` };
     const cluster = await findCluster({ kubeconfig, context, ...place });
-    const kubernetes = await versionOfKubernetes(cluster);
+    const kubernetes = await fetchKubernetesVersion(cluster);
     const stack = await ThrowawayStack.create({ kubeconfig, context, ...place }, signal);
     await createNamespace(cluster).catch(async (error: Error) => {
         await stack.forget();
         throw error;
     });
-    say(`- created namespace ${place.namespace} on Kubernetes ${kubernetes}.`);
-    say("  The check takes several minutes, and stops members on purpose. Ctrl-C ends it and deletes the namespace.");
+    log(`- created namespace ${place.namespace} on Kubernetes ${kubernetes}.`);
+    log("  The check takes several minutes, and stops members on purpose. Ctrl-C ends it and deletes the namespace.");
     const journey = new Journey(cluster, stack, { ...set, ...place }, signal);
     const steps: StepResult[] = [];
     const plan = Object.entries(journey.steps);
     for (const [step, work] of plan) {
         if (steps.every(({ result }) => result === "passed")) {
-            say(`- step ${steps.length + 1} of ${plan.length}: ${step}`);
+            log(`- step ${steps.length + 1} of ${plan.length}: ${step}`);
             steps.push(await timed(step, work, signal));
         } else {
             steps.push({ step, result: "not run" });
@@ -51,7 +51,7 @@ export async function check(options: CheckOptions): Promise<number> {
     if (steps.some(({ result }) => result === "failed")) {
         await journey.explain();
     }
-    say(`- deleting namespace ${place.namespace}`);
+    log(`- deleting namespace ${place.namespace}`);
     steps.push(await timed("clean up", () => deleteNamespace(cluster).finally(() => stack.forget())));
     const { text, ...verdict } = summarize(steps, `Kubernetes ${kubernetes}, Pulumi ${stack.version}`);
     print(options, { ...verdict, kubernetes, pulumi: stack.version, steps }, text);
@@ -59,7 +59,7 @@ export async function check(options: CheckOptions): Promise<number> {
 }
 
 /** Returns a signal that aborts on Ctrl-C. Further signals are ignored, because a shell and npm each forward the first one. */
-function interruption(): AbortSignal {
+function abortOnSignals(): AbortSignal {
     const controller = new AbortController();
     // Every step and every Pulumi call adds a listener.
     setMaxListeners(0, controller.signal);

@@ -9,7 +9,7 @@ import { Forward } from "../cluster/forward";
 import { waitForExit, succeeding } from "../cluster/kubectl";
 import { readView, memberVariable } from "../cluster/view";
 import { EXIT } from "../support/errors";
-import { print, quoted, say, type OutputOptions } from "../support/output";
+import { print, quoted, log, type OutputOptions } from "../support/output";
 import { bestMember } from "./etcdctl";
 
 const READ_LOGIN = `. /scripts/lib/env.sh
@@ -28,7 +28,7 @@ export async function connect(
     const login = await succeeding(cluster.shell(name, READ_LOGIN), `read the login in ${name}`);
     const [scheme, password, ...ca] = login.split("\n");
     if (memberVariable(view, "ETCD_CLIENT_CERT_AUTH") === "true") {
-        say("This cluster requires a client certificate: set ETCDCTL_CERT and ETCDCTL_KEY too.");
+        log("This cluster requires a client certificate: set ETCDCTL_CERT and ETCDCTL_KEY too.");
     }
     const directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-cluster-"));
     const forward = new Forward(cluster, async () => bestMember(await readView(cluster, true)).name);
@@ -58,7 +58,7 @@ export async function connect(
         const file = path.join(directory, "env");
         const lines = Object.entries(variables).map(([key, value]) => `export ${key}=${quoted(value)}\n`);
         fs.writeFileSync(file, lines.join(""), { mode: 0o600 });
-        say(
+        log(
             `${variables.ETCDCTL_ENDPOINTS} leads to a member until you press Ctrl-C. To log in as root in another shell:`,
         );
         print(options, { endpoint: variables.ETCDCTL_ENDPOINTS, variables: file }, `. ${quoted(file)}`);

@@ -1,10 +1,10 @@
 /** `doctor`: what is wrong, whether the data is safe, and what to run next. It changes nothing. */
 import { describeArchive, readArchive } from "../archive/state";
 import type { Cluster } from "../cluster/cluster";
-import { withHashes } from "../cluster/hashes";
+import { fetchHashes } from "../cluster/hashes";
 import { findReplacement } from "../cluster/replacement";
 import { readView } from "../cluster/view";
-import { openItems } from "../doctor/checklist";
+import { readOpenItems } from "../doctor/checklist";
 import { readWarnings } from "../doctor/diagnose";
 import type { Finding } from "../doctor/finding";
 import { describeCopy, describeJoin } from "../doctor/old-members";
@@ -15,7 +15,7 @@ import { print, type OutputOptions } from "../support/output";
 export async function doctor(cluster: Cluster, options: OutputOptions): Promise<number> {
     const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster)]);
     const archive = await readArchive(view);
-    const findings = advise({ ...(await withHashes(view)), archive }, warnings).map((finding) => ({
+    const findings = advise({ ...(await fetchHashes(view)), archive }, warnings).map((finding) => ({
         ...finding,
         problem: cluster.adapt(finding.problem),
         advice: finding.advice && cluster.adapt(finding.advice),
@@ -31,7 +31,7 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
         );
         return EXIT.unhealthy;
     }
-    const checklist = await openItems(view);
+    const checklist = await readOpenItems(view);
     const open = [
         "",
         "Open items of docs/production.md, 'Production checklist':",

@@ -5,7 +5,7 @@ import { base64, shown } from "../archive/text";
 import type { Cluster } from "../cluster/cluster";
 import { readView } from "../cluster/view";
 import { EXIT } from "../support/errors";
-import { print, say, table, type OutputOptions } from "../support/output";
+import { print, log, table, type OutputOptions } from "../support/output";
 
 /** `since` is in milliseconds before now. */
 export async function history(
@@ -26,7 +26,7 @@ export async function history(
     if (changes.length > 0 || options.output === "json") {
         print(options, changes, table([["TIME", "REVISION", "CHANGE", "VALUE"], ...rows]));
     } else {
-        say(
+        log(
             `- no change of exactly this key was found in cluster ${id}. For the time before a restore, pass the earlier --cluster-id from: ${cluster.command("backup list")}`,
         );
     }

@@ -6,7 +6,7 @@ import type { Selection } from "../cluster/cluster";
 import { projectFiles } from "../init/files";
 import { packRunningCode } from "../init/tarball";
 import { Refusal, UsageError } from "../support/errors";
-import { print, quoted, say, type OutputOptions } from "../support/output";
+import { print, quoted, log, type OutputOptions } from "../support/output";
 import { packageVersion } from "../support/version";
 
 export interface InitOptions extends Selection, OutputOptions {
@@ -23,7 +23,7 @@ export function init(directory: string, options: InitOptions): void {
     const files = new Map<string, Buffer>(Object.entries(texts).map(([file, text]) => [file, Buffer.from(text)]));
     refuseToOverwrite(directory, files);
     if (options.git === undefined) {
-        say("- packing etcd-cluster");
+        log("- packing etcd-cluster");
         files.set(tarball, packRunningCode());
         refuseToOverwrite(directory, files);
     }

@@ -2,7 +2,7 @@
 import type { Cluster, Selection } from "../cluster/cluster";
 import { waitForExit } from "../cluster/kubectl";
 import { findCluster } from "../cluster/select";
-import { clusterOfStack, connectThrough } from "../stack/connect";
+import { connectAndVerify, connectThrough } from "../stack/connect";
 import { locateConfigured, locateInState } from "../stack/location";
 import { chooseAccess } from "../stack/provider";
 import { Stack } from "../stack/stack";
@@ -15,7 +15,7 @@ export async function kubectl(selection: Selection, args: string[]): Promise<num
 /** Connects to the stack's cluster even if its objects do not exist, because a migration prints commands at such times too. */
 async function reachStack(selection: Selection): Promise<Cluster> {
     const stack = await Stack.select(selection.stack);
-    const state = await stack.state();
+    const state = await stack.readState();
     const isRecorded = state.components.some(
         (each) => state.providerOf(each) && (selection.name ?? each.inputs?.name) === each.inputs?.name,
     );
@@ -24,5 +24,5 @@ async function reachStack(selection: Selection): Promise<Cluster> {
     const location = isPlanned ? planned : await locateInState(stack, state, selection);
     // The environment's kubeconfig may point at any cluster.
     const needsCheck = location.uid !== undefined && chooseAccess(location, selection).kubeconfig === undefined;
-    return needsCheck ? clusterOfStack(location, selection) : connectThrough(location, selection);
+    return needsCheck ? connectAndVerify(location, selection) : connectThrough(location, selection);
 }

@@ -1,7 +1,7 @@
 /** `member replace N`: gives a member a new volume. Its new pod removes the old member ID and joins by itself. */
 import type { Cluster } from "../cluster/cluster";
 import { isHealthy } from "../cluster/evidence";
-import { withHashes, wrongMembers } from "../cluster/hashes";
+import { fetchHashes, wrongMembers } from "../cluster/hashes";
 import { disrupt } from "../cluster/lock";
 import { isCompleted, findRequest, withdraw } from "../cluster/recovery-request";
 import { hasAlarm, memberAt, readView, type View } from "../cluster/view";
@@ -9,16 +9,16 @@ import { awaitSuccessor, deleteVolume } from "../cluster/wait";
 import { carryOut, refuseIfChanged, type Result, type SafetyOptions } from "../plans/plan";
 import { planReplacement } from "../plans/repairs";
 import { EXIT } from "../support/errors";
-import { say } from "../support/output";
+import { log } from "../support/output";
 
 export async function replaceMember(cluster: Cluster, options: SafetyOptions, ordinal: number): Promise<number> {
-    const planFor = async (view: View) => planReplacement(await withHashes(view), ordinal);
+    const planFor = async (view: View) => planReplacement(await fetchHashes(view), ordinal);
     const plan = await planFor(await readView(cluster));
     return carryOut(cluster, options, plan, async () => {
         const before = await disrupt(cluster, `member replace ${ordinal}`, async (view) => {
             refuseIfChanged(plan, await planFor(view));
             return async () => {
-                say(`- replacing ${memberAt(view, ordinal).name}`);
+                log(`- replacing ${memberAt(view, ordinal).name}`);
                 await deleteVolume(cluster, memberAt(view, ordinal));
                 return view;
             };
@@ -32,7 +32,7 @@ async function awaitReplacement(before: View, ordinal: number): Promise<Result> 
     const member = memberAt(before, ordinal);
     const value = { replaced: member.name };
     const started = () => awaitSuccessor(cluster, member, ({ report }) => report !== undefined);
-    if (hasAlarm(before, "CORRUPT") && !(await disarmed(await withHashes(await started())))) {
+    if (hasAlarm(before, "CORRUPT") && !(await tryDisarm(await fetchHashes(await started())))) {
         const next = cluster.command("doctor");
         const text = `${member.name} joins once alarm CORRUPT is off, but the other members do not agree. Next: ${next}`;
         return { value: { ...value, next }, text, code: EXIT.unhealthy };
@@ -47,7 +47,7 @@ async function awaitReplacement(before: View, ordinal: number): Promise<Result> 
 }
 
 /** Disarms alarm CORRUPT, which blocks the new member's join, if all members with data have the same hash. Returns whether it is off. */
-async function disarmed(view: View): Promise<boolean> {
+async function tryDisarm(view: View): Promise<boolean> {
     if (view.membership && !hasAlarm(view, "CORRUPT")) {
         return true;
     }
@@ -55,7 +55,7 @@ async function disarmed(view: View): Promise<boolean> {
     if (!withData.every(({ hash }) => hash) || wrongMembers(view)?.length !== 0) {
         return false;
     }
-    say("- the other members have the same data: disarming the alarm");
+    log("- the other members have the same data: disarming the alarm");
     await view.cluster.etcdctl(withData[0]!.name, ["alarm", "disarm"]);
     return true;
 }

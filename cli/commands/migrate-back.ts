@@ -18,7 +18,7 @@ import { locateConfigured, openStack } from "../stack/location";
 import { refuseDependents } from "../stack/refusals";
 import type { Stack } from "../stack/stack";
 import { afterFirstChange, NoCluster, Refusal } from "../support/errors";
-import { quoted, say } from "../support/output";
+import { quoted, log } from "../support/output";
 import { selectForProcedure } from "./procedure";
 
 const LEAVING = [
@@ -47,7 +47,7 @@ export async function migrateBack(options: ProcedureOptions): Promise<number> {
 async function undoJoin(cluster: Cluster, options: ProcedureOptions, stack?: Stack): Promise<number> {
     const view = await readView(cluster);
     const destruction =
-        stack && `pulumi destroy --stack ${quoted(stack.name!)} ${(await stack.state()).printedTargets()}`;
+        stack && `pulumi destroy --stack ${quoted(stack.name!)} ${(await stack.readState()).printedTargets()}`;
     // Without pods, nothing shows that the members have left. If they have not, their protection refuses the destroy.
     if (Number(view.state?.["old-members"]) > 0 && !view.statefulSet && !view.members.some(({ pod }) => pod)) {
         throw new Refusal(
@@ -84,7 +84,7 @@ async function undoMigration(migration: Migration, options: ProcedureOptions): P
     if (progress.stage === "removing") {
         throw new Refusal("the removal of the old members has begun, so there is no way back.", next);
     }
-    if (progress.stage === "configuring" && !(await stack.place())) {
+    if (progress.stage === "configuring" && !(await stack.readState()).placeOf()) {
         const text = ["This removes the migration's settings. No member was created."];
         return carryOut(cluster, options, { text, steps: [], risks: [] }, async () => {
             await refuseIfProgressed(stack, progress);
@@ -106,14 +106,14 @@ async function undoMigration(migration: Migration, options: ProcedureOptions): P
 const readAnyView = (cluster: Cluster): Promise<View | undefined> =>
     readView(cluster).catch((error: Error) => (error instanceof NoCluster ? undefined : Promise.reject(error)));
 
-const sourceListsOwnMembers = (migration: Migration): Promise<boolean> =>
+const checkListedBySource = (migration: Migration): Promise<boolean> =>
     withSource(migration, async (etcd) =>
         (await etcd.call("Cluster/MemberList")).members.some((member) => isOwnMember(migration.cluster, member)),
     );
 
 /** Whether the new members may have votes, or writes that the source has lost. */
-const hasJoined = async (migration: Migration, view?: View): Promise<boolean> =>
-    (await sourceListsOwnMembers(migration)) ||
+const checkJoined = async (migration: Migration, view?: View): Promise<boolean> =>
+    (await checkListedBySource(migration)) ||
     (migration.progress.stage !== "destroying" && Boolean(view?.state?.formed));
 
 const mayHaveWrites = ({ progress }: Migration, view?: View): boolean =>
@@ -125,7 +125,7 @@ async function planReturn(migration: Migration, view?: View): Promise<Plan> {
     const steps: Plan["steps"] = [{ action: "destroy" }];
     if (method === "join") {
         await refuseDependents(migration.stack);
-        if ((await hasJoined(migration, view)) && view) {
+        if ((await checkJoined(migration, view)) && view) {
             await readJoined(view);
         }
         return { text: [...LEAVING, end], steps, risks: [] };
@@ -160,12 +160,12 @@ async function undoJoining(migration: Migration): Promise<void> {
     if (progress.stage !== "destroying") {
         await record(migration, { stage: "returning" });
     }
-    if (await hasJoined(migration, await readAnyView(cluster))) {
+    if (await checkJoined(migration, await readAnyView(cluster))) {
         await leave(cluster);
     } else {
         await stopJoining(cluster);
     }
-    if (await sourceListsOwnMembers(migration)) {
+    if (await checkListedBySource(migration)) {
         throw new Error(`a new member has just joined. Run this again: ${back}`);
     }
     await record(migration, { stage: "destroying" });
@@ -182,10 +182,10 @@ async function undoCopy(migration: Migration): Promise<void> {
         });
     }
     // A copy that is down may come back, and an update would let a frozen one take writes again.
-    say("- stopping the new members");
+    log("- stopping the new members");
     await deleteAll(migration.cluster, "statefulsets,pods");
     await withSource(migration, (etcd) => setFrozen(etcd, false));
-    say("- the old cluster takes writes again");
+    log("- the old cluster takes writes again");
     // The applications can return only now, so they must not block the steps above.
     await refuseDependents(migration.stack);
     await migration.stack.refresh();
@@ -193,7 +193,7 @@ async function undoCopy(migration: Migration): Promise<void> {
 
 async function freezeAndSave(view: View): Promise<string> {
     const access = await readOwnAccess(view);
-    say("- stopping the new cluster's writes. If this command is interrupted, run it again");
+    log("- stopping the new cluster's writes. If this command is interrupted, run it again");
     await withEtcd(access, (etcd) => setFrozen(etcd, true));
     try {
         return await saveOwnSnapshot(view);
@@ -208,7 +208,7 @@ async function freezeAndSave(view: View): Promise<string> {
 async function destroy(migration: Migration): Promise<Result> {
     const { cluster, stack, progress } = migration;
     const { snapshot, keepsVolumes } = progress;
-    say("- destroying the new cluster");
+    log("- destroying the new cluster");
     await stack.unprotect();
     await stack.destroy();
     // A killed update may have left objects that the state does not record.

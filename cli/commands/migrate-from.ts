@@ -21,12 +21,12 @@ import { checkStorageClass } from "../migration/storage-class";
 import { describeTraffic, measureTraffic } from "../migration/traffic";
 import { carryOut, type Plan, type Result } from "../plans/plan";
 import type { ProcedureOptions } from "../procedures/procedure";
-import { clusterOfStack } from "../stack/connect";
+import { connectAndVerify } from "../stack/connect";
 import { locateConfigured, openStack, type Location } from "../stack/location";
 import { refuseArguments, refuseOtherDeletions } from "../stack/refusals";
 import type { Stack } from "../stack/stack";
 import { afterFirstChange, EXIT, Refusal } from "../support/errors";
-import { say } from "../support/output";
+import { log } from "../support/output";
 
 export async function migrateFrom(source: SourceName, options: ProcedureOptions): Promise<number> {
     const opened = options.print && options.stack === undefined ? undefined : await openStack(options.stack);
@@ -60,7 +60,7 @@ async function proceed(
     if (progress.stage === "configuring" || progress.stage === "creating") {
         return resume(migration, options);
     }
-    await clusterOfStack(location, options);
+    await connectAndVerify(location, options);
     return finish(migration, options);
 }
 
@@ -71,7 +71,7 @@ async function begin(
     options: ProcedureOptions,
 ): Promise<number> {
     const { stack, cluster, old } = places;
-    if (await stack.place()) {
+    if ((await stack.readState()).placeOf()) {
         throw new Refusal(
             "this stack has an etcd cluster already, and no unfinished migration. To migrate, create another stack with pulumi stack init.",
         );
@@ -158,7 +158,7 @@ async function writeSettings(stack: Stack, { old, progress }: Migration): Promis
 
 /** Previews the derived settings before the plan is shown, so that a dry run accepts exactly what the real run accepts. */
 async function previewSettings(migration: Migration): Promise<void> {
-    say("- running a preview with the derived settings");
+    log("- running a preview with the derived settings");
     await migration.stack.withConfigCopy(async (copy) => {
         await writeSettings(copy, migration);
         const { status, stdout, stderr } = await copy.preview([]);
@@ -171,7 +171,7 @@ async function previewSettings(migration: Migration): Promise<void> {
 
 async function configure(migration: Migration): Promise<void> {
     const { stack, progress } = migration;
-    say("- changing the stack's config");
+    log("- changing the stack's config");
     await writeSettings(stack, migration);
     await refuseIfProgressed(stack, progress);
     await record(migration, { stage: "creating" });
@@ -181,7 +181,7 @@ async function create(migration: Migration): Promise<Result> {
     const { stack, cluster, old, progress, next, back } = migration;
     const { method } = progress;
     const verified = method === "copy" ? await copy(migration) : await join(migration);
-    const { endpoint, endpoints } = (await stack.state()).configured!.outputs as {
+    const { endpoint, endpoints } = (await stack.readState()).configured!.outputs as {
         endpoint: string;
         endpoints: string[];
     };

@@ -1,11 +1,11 @@
 /** `rotate` and `migrate`: runs a procedure on the stack, or prints its next step for a program without `etcdStack`. */
 import type { Cluster } from "../cluster/cluster";
 import { readView } from "../cluster/view";
-import { appliedSettings } from "../procedures/applied";
+import { readAppliedSettings } from "../procedures/applied";
 import { findOwnSecret, rotateOwnSecret } from "../procedures/own-secret";
 import { diffSettings, type Procedure, type ProcedureOptions } from "../procedures/procedure";
 import { runProcedure } from "../procedures/run";
-import { clusterOfStack, selectCluster } from "../stack/connect";
+import { connectAndVerify, selectCluster } from "../stack/connect";
 import { locateInState, openStack, seemsConfigured } from "../stack/location";
 import { requireProviderCluster } from "../stack/provider";
 import type { Stack } from "../stack/stack";
@@ -21,7 +21,7 @@ export async function selectForProcedure(options: ProcedureOptions): Promise<{ c
     const location = await locateInState(opened.stack, opened.state, options);
     requireProviderCluster(location, options);
     return {
-        cluster: await clusterOfStack(location, options),
+        cluster: await connectAndVerify(location, options),
         stack: location.isConfigured ? location.stack : undefined,
     };
 }
@@ -45,7 +45,7 @@ export async function perform(procedure: Procedure, options: ProcedureOptions): 
 }
 
 async function printStep(cluster: Cluster, procedure: Procedure, options: ProcedureOptions): Promise<number> {
-    const settings = await appliedSettings(cluster);
+    const settings = await readAppliedSettings(cluster);
     const step = procedure.next(settings, cluster);
     if (!step) {
         print(options, { finished: true }, "The cluster has these settings already.");

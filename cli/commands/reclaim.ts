@@ -9,7 +9,7 @@ import { tooManyKeys } from "../doctor/database";
 import { carryOut, refuseIfChanged, type Plan, type Result, type SafetyOptions } from "../plans/plan";
 import { planReclaim } from "../plans/reclaim";
 import { afterFirstChange, EXIT, Refusal } from "../support/errors";
-import { say, formatSize } from "../support/output";
+import { log, formatSize } from "../support/output";
 
 const SLOW = ["--command-timeout=10m"];
 const LIMIT = { seconds: 660 };
@@ -29,9 +29,9 @@ export async function reclaim(cluster: Cluster, options: SafetyOptions): Promise
         checked(await readView(cluster));
         const work = async () => {
             for (const { member } of pauses) {
-                say(`- compacting and defragmenting ${member}`);
+                log(`- compacting and defragmenting ${member}`);
                 await compact(cluster, member!, compaction!.source!);
-                await disrupt(cluster, `reclaim ${member}`, (view) => defragmentation(checked(view), member!));
+                await disrupt(cluster, `reclaim ${member}`, (view) => prepareDefrag(checked(view), member!));
             }
             return disarm(checked(await readView(cluster)));
         };
@@ -54,7 +54,7 @@ async function compact(cluster: Cluster, name: string, revision: string): Promis
     });
 }
 
-async function defragmentation(view: View, name: string): Promise<() => Promise<unknown>> {
+async function prepareDefrag(view: View, name: string): Promise<() => Promise<unknown>> {
     const { freeBytes, metrics } = memberNamed(view, name).report!;
     if (freeBytes < metrics!.dbInUse + RESERVE_BYTES) {
         await recordLiveBytes(view, metrics!.dbInUse);
@@ -76,7 +76,7 @@ async function disarm(view: View): Promise<Result> {
         await view.cluster.etcdctl(members[0]!.name, ["alarm", "disarm"]);
     }
     // Only the doctor needs this record, so it must neither delay the disarming nor fail the command.
-    await recordLiveBytes(view, size).catch(({ message }: Error) => say(message));
+    await recordLiveBytes(view, size).catch(({ message }: Error) => log(message));
     if (value.isFull) {
         const { advice, next } = tooManyKeys(view);
         const remedy = `${advice}\nNext: ${next}`;

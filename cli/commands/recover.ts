@@ -1,12 +1,12 @@
 /** `recover`: restarts the cluster from one surviving member, after a quorum is lost for good. */
 import type { Cluster } from "../cluster/cluster";
 import { disrupt } from "../cluster/lock";
-import { makeRequest, newNonce } from "../cluster/recovery-request";
+import { createRequest, newNonce } from "../cluster/recovery-request";
 import { readView, memberReason, type Member } from "../cluster/view";
 import { carryOut, refuseIfChanged } from "../plans/plan";
 import { planRecovery, RECOVER, resumable, type RecoveryOptions } from "../plans/recoveries";
 import { follow, resume } from "../recovery/follow";
-import { say, table } from "../support/output";
+import { log, table } from "../support/output";
 
 export async function recover(cluster: Cluster, options: RecoveryOptions): Promise<number> {
     const view = await readView(cluster);
@@ -15,14 +15,14 @@ export async function recover(cluster: Cluster, options: RecoveryOptions): Promi
         return resume(view, earlier, options);
     }
     const plan = planRecovery(view, options);
-    say(table([["NAME", "RAFT-INDEX", "REVISION", "STATE"], ...view.members.map(memberRow)]));
+    log(table([["NAME", "RAFT-INDEX", "REVISION", "STATE"], ...view.members.map(memberRow)]));
     return carryOut(cluster, options, plan, async () => {
         const request = { request: `${plan.target.ordinal} ${newNonce()}`, purpose: RECOVER };
         await disrupt(cluster, RECOVER, (current) => {
             refuseIfChanged(plan, planRecovery(current, options));
-            return () => makeRequest(current, request);
+            return () => createRequest(current, request);
         });
-        say("- requested. A quorum has one minute to veto. Ctrl-C does not stop the recovery.");
+        log("- requested. A quorum has one minute to veto. Ctrl-C does not stop the recovery.");
         return follow(cluster, request, plan);
     });
 }

@@ -9,14 +9,14 @@ import { awaitSuccessor, LIMIT_MINUTES } from "../cluster/wait";
 import { carryOut, refuseIfChanged, type Plan, type SafetyOptions, type Step } from "../plans/plan";
 import { isSmall, planRestart } from "../plans/repairs";
 import { afterFirstChange } from "../support/errors";
-import { say, sayOnce } from "../support/output";
+import { log, logOnce } from "../support/output";
 
 export async function restart(cluster: Cluster, options: SafetyOptions, ordinal?: number): Promise<number> {
     const view = await readView(cluster);
     const plan = planRestart(view, ordinal);
     return carryOut(cluster, options, plan, async () => {
         for (const [index, step] of plan.steps.entries()) {
-            say(`- restarting ${step.member}`);
+            log(`- restarting ${step.member}`);
             await stop(cluster, plan, step, ordinal === undefined).catch(afterFirstChange(index > 0));
             await awaitSuccessor(cluster, memberNamed(view, step.member!));
         }
@@ -26,7 +26,7 @@ export async function restart(cluster: Cluster, options: SafetyOptions, ordinal?
 
 /** Returns once the confirmed pod is being stopped or gone, even if another process has deleted it. */
 async function stop(cluster: Cluster, plan: Plan, step: Step, needsAll: boolean): Promise<void> {
-    const report = sayOnce();
+    const report = logOnce();
     const decide = (view: View) => {
         const member = memberNamed(view, step.member!);
         if (member.pod?.metadata?.uid !== step.pod) {

@@ -17,7 +17,7 @@ import { undoesPrefixes } from "../cluster/versions";
 import { largestDbSize, quotaBytes, readView, type View } from "../cluster/view";
 import { carryOut, type Plan, type SafetyOptions } from "../plans/plan";
 import { EXIT, Refusal } from "../support/errors";
-import { print, quoted, say, formatSize } from "../support/output";
+import { print, quoted, log, formatSize } from "../support/output";
 
 const SHOWN_KEYS = 20;
 const ACTIONS = ["add", "change", "delete", "skip"] as const;
@@ -56,7 +56,7 @@ export async function restorePrefix(
         const unwritten = { ...plan, written: 0, conflicts: [] };
         if (total === 0) {
             const cause = plan.skip.length > 0 ? "" : `: the keys are as they were, or none starts with ${prefix}`;
-            say([...lines, `There is nothing to write${cause}.`].join("\n"));
+            log([...lines, `There is nothing to write${cause}.`].join("\n"));
             print(options, unwritten, "No key was written.");
             return EXIT.ok;
         }
@@ -160,7 +160,7 @@ async function write(view: View, file: string, total: number): Promise<Applied> 
         }
     }
     const result: Applied = { written: 0, conflicts: [] };
-    const progress = setInterval(() => say(`  ${result.written} of ${total} keys`), 5000);
+    const progress = setInterval(() => log(`  ${result.written} of ${total} keys`), 5000);
     try {
         for await (const { written, conflicts } of query<Applied>(
             view,

@@ -10,7 +10,7 @@ import { checkSnapshot, upload, UPLOADED } from "../backup/snapshot-file";
 import { parseBackups, type ListedBackup } from "../backup/table";
 import type { Cluster } from "../cluster/cluster";
 import { disrupt } from "../cluster/lock";
-import { makeRequest, newNonce, type Request } from "../cluster/recovery-request";
+import { createRequest, newNonce, type Request } from "../cluster/recovery-request";
 import { memberAt, readView, type View } from "../cluster/view";
 import { awaitSuccessor, deleteVolume } from "../cluster/wait";
 import { carryOut, refuseIfChanged } from "../plans/plan";
@@ -25,7 +25,7 @@ import {
 import { follow, resume } from "../recovery/follow";
 import { startRestoreJob } from "../recovery/restore-job";
 import { afterFirstChange, Refusal, UsageError } from "../support/errors";
-import { say } from "../support/output";
+import { log } from "../support/output";
 import { restorePrefix } from "./restore-prefix";
 
 const FROM_BACKUP = "backup:";
@@ -126,7 +126,7 @@ async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: str
             await disrupt(cluster, "restore", (current) => {
                 refuseIfChanged(remaining, planFor(current));
                 return async () => {
-                    await makeRequest(current, request);
+                    await createRequest(current, request);
                     if (request.backup) {
                         await startRestoreJob(current, request);
                     }
@@ -134,7 +134,7 @@ async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: str
             });
         };
         await send().catch(afterFirstChange(!report));
-        say("- requested. Ctrl-C does not stop the restore.");
+        log("- requested. Ctrl-C does not stop the restore.");
         return follow(cluster, request, remaining);
     });
 }
@@ -142,14 +142,14 @@ async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: str
 export function choose(view: View, all: ListedBackup[], selector: string): string {
     const list = `Choose one by name: ${view.cluster.command("backup list")}`;
     const isTime = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/.test(selector);
-    const wanted =
+    const desired =
         parseBackupName(selector) ?? (selector === "latest" ? Infinity : isTime ? Date.parse(selector) : NaN);
     const id = recordedClusterId(view);
-    const choice = chooseBackup(all, wanted, view.cluster.name, id === "none" ? undefined : id);
+    const choice = chooseBackup(all, desired, view.cluster.name, id === "none" ? undefined : id);
     if (choice.outcome === "chosen") {
         return choice.name;
     }
-    if (typeof wanted === "string" || Number.isNaN(wanted)) {
+    if (typeof desired === "string" || Number.isNaN(desired)) {
         throw new UsageError(
             `backup:${selector} is neither latest, nor a time with its zone such as 2026-11-27T03:00:00Z, nor a backup's name. ${list}`,
         );

@@ -8,7 +8,7 @@ import { DATA_ROOT, RESERVE_BYTES } from "../cluster/pod-report";
 import { parseReason } from "../cluster/reason";
 import { memberAt, readView, type Member, type View } from "../cluster/view";
 import { EXIT, Refusal } from "../support/errors";
-import { print, quoted, say, formatSize, type OutputOptions } from "../support/output";
+import { print, quoted, log, formatSize, type OutputOptions } from "../support/output";
 
 type Options = OutputOptions & { member?: number };
 
@@ -35,7 +35,7 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
     const part = `${file}.part`;
     const descriptor = fs.openSync(part, "w", 0o600);
     try {
-        say(
+        log(
             isCopy
                 ? `- copying the database of ${name}. It lacks the writes that are only in its WAL`
                 : `- saving ${formatSize(report.metrics!.dbSize)} from ${name}`,
@@ -69,6 +69,6 @@ export async function uploadSnapshot(cluster: Cluster, options: Options, file: s
     await upload(cluster, member, file, snapshot);
     const where = `${member.name}:${DATA_ROOT}/${UPLOADED}`;
     print(options, { file: where, ...snapshot }, `uploaded ${path.basename(file)} to ${where}`);
-    say(`To restore it with Pulumi, set recoverFrom to ${member.ordinal} and recoverSnapshot to ${UPLOADED}.`);
+    log(`To restore it with Pulumi, set recoverFrom to ${member.ordinal} and recoverSnapshot to ${UPLOADED}.`);
     return EXIT.ok;
 }

@@ -128,7 +128,7 @@ export function whenOverdue(found: Case, usual: Advice, hasWarning: boolean): Ad
 const volumeFull: Rule = ["volume-full", setting(raiseStorageSize, RESIZE)];
 const wrongVersion: Rule = ["wrong-version", setting(revertVersion, CRASHES)];
 const recovering: Rule = ["recovering", run("status --watch", QUORUM_LOST, "A recovery is pending.", LOSS)];
-const passing: Rule = [
+const transient: Rule = [
     "starting",
     run(
         "status --watch",
@@ -271,7 +271,7 @@ export const CAUSES = {
 } satisfies Partial<Record<Code, Rule>>;
 
 /** Causes that only matter once the cluster has a quorum. The type makes every code need a rule. */
-export const LESSER: Record<Exclude<Code, keyof typeof CAUSES>, Rule> = {
+export const LESSER_CAUSES: Record<Exclude<Code, keyof typeof CAUSES>, Rule> = {
     "crash-corrupt": [
         "corrupt-volume",
         replace(
@@ -287,14 +287,14 @@ export const LESSER: Record<Exclude<Code, keyof typeof CAUSES>, Rule> = {
             manual: CRASHES,
         }),
     ],
-    leaving: passing,
+    leaving: transient,
     other: ["member-down", inspect(DOWN, "The doctor does not know the cause.")],
-    queued: passing,
+    queued: transient,
     silent: [
         "member-unreachable",
         replace("If the node returns, so does the member. If it is gone for good, replace the member.", DOWN),
     ],
-    starting: passing,
+    starting: transient,
     "unready-cannot-leave": [
         "member-down",
         run(

@@ -9,7 +9,7 @@ import { findObject, desiredReplicas, memberVariable, type View } from "../clust
 import { resumeScheduleCommand } from "./backups";
 import { suggestImages } from "./images";
 
-export async function openItems(view: View): Promise<string[]> {
+export async function readOpenItems(view: View): Promise<string[]> {
     const { cluster, members, statefulSet, state } = view;
     const { names } = cluster;
     const policy = await cluster.get<V1NetworkPolicy>("networkpolicy", names.networkPolicy);

@@ -5,7 +5,7 @@ import { byQuorum } from "../cluster/evidence";
 import { parseReason, type Reason } from "../cluster/reason";
 import { etcdContainerStatus, memberReason, type Member, type View } from "../cluster/view";
 import { formatAge, printable } from "../support/output";
-import { CAUSES, LESSER, whenOverdue } from "./advice";
+import { CAUSES, LESSER_CAUSES, whenOverdue } from "./advice";
 import { currentWarnings, downSince, overdueSeconds, predatesFault } from "./deadlines";
 import type { Finding } from "./finding";
 
@@ -21,7 +21,7 @@ export function explainMember(
     const isQuorumDown = byQuorum(view, { serving: false, down: true, unknown: false });
     const waitsForOthers = isQuorumDown && (code === "unready-no-leader" || code === "wait-quorum");
     const overdue = waitsForOthers ? undefined : overdueSeconds(view, member, code, now);
-    const [id, advise] = { ...CAUSES, ...LESSER }[code];
+    const [id, advise] = { ...CAUSES, ...LESSER_CAUSES }[code];
     const { cluster } = view;
     const found = {
         view,
@@ -109,9 +109,9 @@ function findCause({ cluster }: View, member: Member, warnings: CoreV1Event[]): 
     if (member.execError !== undefined || knowsCause || predatesFault(member, ended?.finishedAt)) {
         return current;
     }
-    const lastWords = parseReason(ended?.message ?? "");
-    if (lastWords.code.startsWith("crash-")) {
-        return lastWords;
+    const termination = parseReason(ended?.message ?? "");
+    if (termination.code.startsWith("crash-")) {
+        return termination;
     }
     return ended?.reason === "OOMKilled"
         ? { code: "crash-memory", text: "CRASHED: the container ran out of memory and was killed." }

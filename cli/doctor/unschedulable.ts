@@ -13,7 +13,7 @@ const selectedNode = ({ claim }: Member): string | undefined =>
     claim?.metadata?.annotations?.["volume.kubernetes.io/selected-node"];
 
 /** Whether the PVC has neither a volume nor a node. It does not constrain the pod, so a new PVC would change nothing. */
-function hasUnusedClaim(member: Member): boolean {
+function hasUnusedPvc(member: Member): boolean {
     const { claim } = member;
     return (
         claim !== undefined && !claim.spec?.volumeName && !claim.metadata?.deletionTimestamp && !selectedNode(member)
@@ -24,7 +24,7 @@ function hasUnusedClaim(member: Member): boolean {
 export function adviseOnScheduling({ cluster }: View, member: Member, replacement: Advice): Advice {
     const { text } = memberReason(member);
     const replace = cluster.command(`member replace ${member.ordinal}`);
-    const canReplace = replacement.next === replace && !hasUnusedClaim(member);
+    const canReplace = replacement.next === replace && !hasUnusedPvc(member);
     const instead = (advice: string, words: string): Advice => ({
         ...replacement,
         advice: canReplace ? `${advice}\nIf the volume's node is gone for good, run: ${replace}` : advice,
@@ -47,7 +47,7 @@ export function adviseOnScheduling({ cluster }: View, member: Member, replacemen
             "describe nodes",
         );
     }
-    return hasUnusedClaim(member)
+    return hasUnusedPvc(member)
         ? instead(
               "Its PVC has no volume yet. Fix what its events name.",
               `describe pvc ${member.claim!.metadata?.name}`,

@@ -7,7 +7,7 @@ import type { KubernetesObject, V1StatefulSet } from "@kubernetes/client-node";
 import { PROGRESS_KEY } from "../procedures/run";
 import { Refusal } from "../support/errors";
 import { stackFlag, type Migration } from "./progress";
-import { readFirstClaim, uidsOf } from "./source";
+import { readFirstPvc, uidsOf } from "./source";
 
 const CHECK_SELECTION = "Check KUBECONFIG, --kubeconfig and the stack's kubernetes:context.";
 
@@ -15,7 +15,7 @@ const CHECK_SELECTION = "Check KUBECONFIG, --kubeconfig and the stack's kubernet
 async function readSourceObjects({ old, progress }: Migration): Promise<[V1StatefulSet | undefined, boolean]> {
     const statefulSet = await old.get<V1StatefulSet>("statefulset", old.name);
     const isRecorded = (uid: string) => progress.sourceUids?.includes(uid) ?? false;
-    return [statefulSet, uidsOf(statefulSet).some(isRecorded) || uidsOf(await readFirstClaim(old)).some(isRecorded)];
+    return [statefulSet, uidsOf(statefulSet).some(isRecorded) || uidsOf(await readFirstPvc(old)).some(isRecorded)];
 }
 
 /** The source's StatefulSet, or undefined if it was deleted. Refuses a different StatefulSet of that name if it has replicas. */
@@ -35,7 +35,7 @@ export async function readBoundSource(migration: Migration): Promise<V1StatefulS
 export async function requireSameObjects(migration: Migration): Promise<void> {
     const { stack, cluster, progress } = migration;
     const { clusterState } = cluster.names;
-    const recorded = (await stack.place())?.uid;
+    const recorded = (await stack.readState()).placeOf()?.uid;
     const remedy = `${CHECK_SELECTION} Only if the migration's objects are gone for good, drop its record: pulumi config rm ${PROGRESS_KEY}${stackFlag(stack)}`;
     const [live] = uidsOf(await cluster.get<KubernetesObject>("configmap", clusterState));
     if (recorded && live && live !== recorded) {
@@ -44,7 +44,7 @@ export async function requireSameObjects(migration: Migration): Promise<void> {
         );
     }
     const hasOwnObject = live !== undefined && live === recorded;
-    if (!hasOwnObject && !(await hasOtherEvidence(migration, live))) {
+    if (!hasOwnObject && !(await checkOtherEvidence(migration, live))) {
         const { namespace, name } = progress.source;
         throw new Refusal(
             `this Kubernetes cluster has neither the objects of stack ${stack.name}, nor the ${namespace}/${name} that the migration began on. ${remedy}`,
@@ -54,12 +54,12 @@ export async function requireSameObjects(migration: Migration): Promise<void> {
 }
 
 /** Identifies the Kubernetes cluster without the ConfigMap. A killed update may not have recorded it, and `migrate back` deletes it. */
-async function hasOtherEvidence(migration: Migration, liveClusterState?: string): Promise<boolean> {
+async function checkOtherEvidence(migration: Migration, liveClusterState?: string): Promise<boolean> {
     if (migration.progress.sourceUids) {
         const [, isSame] = await readSourceObjects(migration);
         return isSame;
     }
     // A stack without a pin has no objects, so any that exist are another stack's.
-    const pinned = (await migration.stack.state()).pin?.cluster;
+    const pinned = (await migration.stack.readState()).pin?.cluster;
     return pinned === undefined ? liveClusterState === undefined : pinned === migration.kubernetesId;
 }

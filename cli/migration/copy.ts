@@ -9,7 +9,7 @@ import { COPY_NAME } from "../cluster/old-members";
 import { DATA_ROOT } from "../cluster/pod-report";
 import { memberAt, readView, type View } from "../cluster/view";
 import { Refusal } from "../support/errors";
-import { printable, say, sayOnce } from "../support/output";
+import { printable, log, logOnce } from "../support/output";
 import { alarmProblems } from "./chart-changes";
 import { isFrozen, setFrozen, withSource } from "./freeze";
 import { readProgress, record, type Migration } from "./progress";
@@ -55,7 +55,7 @@ export async function copy(migration: Migration): Promise<string[]> {
         return await verifyCopy(migration);
     } catch (error) {
         const cause = error instanceof Refusal ? error.reason : (error as Error).message;
-        const outcome = error instanceof OutdatedCopy ? startOver(migration) : await afterFailure(migration, freezer);
+        const outcome = error instanceof OutdatedCopy ? startOver(migration) : await unfreezeIfSafe(migration, freezer);
         if (!hasEnded) {
             await failRollout(cluster);
         }
@@ -73,7 +73,7 @@ const startOver = ({ back, next }: Migration): string =>
  * Lets the source take writes again only if no copy can exist. Applications may use the new members as soon as those serve, and a
  * client that only renews a lease leaves no trace.
  */
-async function afterFailure(migration: Migration, freezer: Freezer): Promise<string> {
+async function unfreezeIfSafe(migration: Migration, freezer: Freezer): Promise<string> {
     const { cluster, stack, progress, back, next } = migration;
     const retry = `Fix the cause, and run: ${next}`;
     if (freezer === "nobody") {
@@ -102,7 +102,7 @@ async function failRollout({ kubectl, names }: Cluster): Promise<void> {
 
 /** Waits for the new pods until the update ends. An unusable password is no error, because its pod may be about to be replaced. */
 async function awaitPods({ cluster }: Migration, hasEnded: () => boolean): Promise<View> {
-    const report = sayOnce();
+    const report = logOnce();
     for (; ; await sleep(POLL_MS)) {
         const isLast = hasEnded();
         const view = await readView(cluster).catch(() => undefined);
@@ -133,7 +133,7 @@ async function transfer(migration: Migration, view: View): Promise<void> {
     // A temporary directory may be in memory. After a kill, the next run replaces this file.
     const file = `${cluster.namespace}-${cluster.name}-${COPY_NAME}`;
     try {
-        say(
+        log(
             `\n- stopping the writes of ${old.name}. If this command is interrupted, they stay stopped, so run it again. To undo: ${back}`,
         );
         const snapshot = await withSource(migration, async (etcd) => {

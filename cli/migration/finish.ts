@@ -5,7 +5,7 @@ import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/p
 import { PROGRESS_KEY } from "../procedures/run";
 import { refuseOtherChanges, refuseOtherDeletions } from "../stack/refusals";
 import { afterFirstChange, Refusal } from "../support/errors";
-import { say } from "../support/output";
+import { log } from "../support/output";
 import { readBoundSource } from "./binding";
 import { volumeProblems } from "./chart-changes";
 import { deleteUnchanged } from "./differences";
@@ -81,14 +81,14 @@ function describeLastUpdate({ progress }: Migration, view: View): string {
 async function commit(migration: Migration, view: View, confirmed?: LateChanges): Promise<void> {
     await refuseOtherChanges(migration.stack);
     const snapshot = await saveOwnSnapshot(view);
-    say(`- saved ${snapshot}`);
+    log(`- saved ${snapshot}`);
     await refuseIfProgressed(migration.stack, migration.progress);
     if (confirmed) {
         const { text, deleted, losesWrites } = await findLateChanges(migration);
         if (losesWrites && !confirmed.losesWrites) {
             throw new Refusal("the old cluster has changed since the plan was shown. Run the command again.");
         }
-        text.filter((line) => !confirmed.text.includes(line)).forEach((line) => say(line));
+        text.filter((line) => !confirmed.text.includes(line)).forEach((line) => log(line));
         await withEtcd(await readOwnAccess(view), (etcd) => deleteUnchanged(etcd, deleted));
     }
     await record(migration, { stage: "removing", snapshot });

@@ -6,7 +6,7 @@ import { parseMembership, type ListedMember } from "../cluster/membership";
 import { askOldMembers, isOwnMember, type OldMember } from "../cluster/old-members";
 import { etcdContainerStatus, joinedUrls, readView, type Member, type View } from "../cluster/view";
 import { afterFirstChange, Refusal } from "../support/errors";
-import { printable, say } from "../support/output";
+import { printable, log } from "../support/output";
 import { removeMember } from "./removal";
 
 interface Joined {
@@ -88,7 +88,7 @@ async function removeOwnMembers(cluster: Cluster): Promise<void> {
         }
         // A member that is down goes first, because it only raises the quorum.
         const next = own.find(({ id }) => !serving.some(({ report }) => report?.metrics?.id === id)) ?? own[0]!;
-        say(`- removing ${next.name || next.id}`);
+        log(`- removing ${next.name || next.id}`);
         await removeMember(cluster, pod, next.id, `--endpoints=${voter.url}`);
     }
 }

@@ -5,7 +5,7 @@ export type OwnSettings = Record<string, string | undefined>;
 
 /** The settings that the user has chosen, including secrets, and the program's arguments as far as a preview knows them. */
 export async function readOwnSettings({ stack, args = {} }: Location): Promise<OwnSettings> {
-    const configured = Object.entries(await stack.config("--show-secrets")).filter(
+    const configured = Object.entries(await stack.readConfig("--show-secrets")).filter(
         ([key, value = ""]) =>
             !["", "{}", "[]"].includes(value) && !stack.project!.isDefault(stack.name!, stack.fullKey(key), value),
     );

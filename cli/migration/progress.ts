@@ -47,7 +47,7 @@ export interface Migration {
 }
 
 export async function readProgress(stack: Stack): Promise<Progress | undefined> {
-    const text = (await stack.config())[PROGRESS_KEY];
+    const text = (await stack.readConfig())[PROGRESS_KEY];
     const progress = text === undefined ? undefined : (JSON.parse(text) as Progress);
     if (progress && progress.subject !== "from") {
         throw new Refusal("another procedure is unfinished.", `etcd-cluster ${progress.command}`);

@@ -8,7 +8,7 @@ import { disrupt } from "../cluster/lock";
 import type { OldMember } from "../cluster/old-members";
 import { readView, type View } from "../cluster/view";
 import { awaitView } from "../cluster/wait";
-import { say } from "../support/output";
+import { log } from "../support/output";
 import { readBoundSource } from "./binding";
 import { volumeProblems } from "./chart-changes";
 import type { Migration } from "./progress";
@@ -72,7 +72,7 @@ async function retire(migration: Migration, view: View, ordinal: number): Promis
     const leader = oldMembers.find(({ metrics }) => metrics?.role === "leader");
     const serving = members.length + oldMembers.filter((each) => each !== member && each.hasQuorum).length;
     await failIfScaledUp(migration, ordinal + 1);
-    say(`- removing ${old.name}-${ordinal}`);
+    log(`- removing ${old.name}-${ordinal}`);
     if (leader) {
         await cluster.etcdctl(via.name, ["move-leader", via.report!.metrics!.id, `--endpoints=${leader.url}`]);
     }

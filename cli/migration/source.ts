@@ -66,7 +66,7 @@ export const podNames = ({ metadata, spec }: V1StatefulSet): string[] =>
 
 export const uidsOf = (object?: KubernetesObject): string[] => (object?.metadata?.uid ? [object.metadata.uid] : []);
 
-export const readFirstClaim = (old: Cluster): Promise<V1PersistentVolumeClaim | undefined> =>
+export const readFirstPvc = (old: Cluster): Promise<V1PersistentVolumeClaim | undefined> =>
     old.get("persistentvolumeclaim", `data-${old.name}-0`);
 
 export async function readPods(old: Cluster, statefulSet: V1StatefulSet): Promise<V1Pod[]> {
@@ -155,7 +155,7 @@ export async function readSource(old: Cluster): Promise<Source> {
         statefulSet,
         pods,
         down,
-        claim: await readFirstClaim(old),
+        claim: await readFirstPvc(old),
         versions: serving.map(({ version }) => version),
         clusterIds: serving.map(({ clusterId }) => clusterId),
     };

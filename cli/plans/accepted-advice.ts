@@ -12,26 +12,26 @@ import { planRecovery, planRestore, RECOVER, resumable } from "./recoveries";
 import { planReplacement, planRestart } from "./repairs";
 
 export function advise(view: View, warnings: CoreV1Event[], now = new Date()): Finding[] {
-    const ask = refusals(view);
+    const findRefusal = refusals(view);
     const withoutRefusedLines = (finding: Finding): Finding => {
-        const lines = finding.advice?.split("\n").filter((line) => !ask(line));
+        const lines = finding.advice?.split("\n").filter((line) => !findRefusal(line));
         return { ...finding, advice: lines?.join("\n") };
     };
     const blocking = faults(view, warnings, now).map(withoutRefusedLines);
     const all = [...blocking, ...risks(view, warnings, now).map(withoutRefusedLines)];
-    const first = blocking.find(({ next }) => !ask(next));
+    const first = blocking.find(({ next }) => !findRefusal(next));
     const ordered = first ? [first, ...all.filter((finding) => finding !== first)] : all;
     return ordered.map((finding) => {
-        const refusal = ask(finding.next);
+        const refusal = findRefusal(finding.next);
         if (!refusal) {
             return finding;
         }
         const { why, next } = refusal;
-        const leadsOn = next !== undefined && next !== view.cluster.command("doctor") && !ask(next);
+        const hasNextStep = next !== undefined && next !== view.cluster.command("doctor") && !findRefusal(next);
         return {
             ...finding,
             advice: `Its repair would be refused now: ${why.split(" Next: ")[0]}`,
-            next: leadsOn ? next : (first?.next ?? view.cluster.command("status")),
+            next: hasNextStep ? next : (first?.next ?? view.cluster.command("status")),
         };
     });
 }

@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from "util";
 import type { Cluster } from "../cluster/cluster";
 import type { Member } from "../cluster/view";
 import { EXIT, Refusal } from "../support/errors";
-import { print, say, type OutputOptions } from "../support/output";
+import { print, log, type OutputOptions } from "../support/output";
 
 export interface SafetyOptions extends OutputOptions {
     yes?: boolean;
@@ -74,9 +74,9 @@ export async function carryOut(
 ): Promise<number> {
     const place = `${name} in namespace ${namespace}${context ? ` of context ${context}` : ""}`;
     const shown = { context, namespace, cluster: name, text: plan.text, steps: plan.steps, risks: plan.risks };
-    say([`The plan for ${place}:`, ...plan.text].join("\n"));
+    log([`The plan for ${place}:`, ...plan.text].join("\n"));
     if (options.dryRun) {
-        say("This was a dry run. Nothing was changed.");
+        log("This was a dry run. Nothing was changed.");
         if (options.output === "json") {
             print(options, { ...dryRun, dryRun: true, plan: shown }, "");
         }

@@ -43,7 +43,7 @@ const newerWritesOn = (members: Member[]): string[] =>
         ? [`Newer writes may be on ${joinNames(members)}, so make sure that they are gone for good, and stopped.`]
         : [];
 
-/** Whether the cluster serves. Refuses if that is unknown. */
+/** Whether the cluster serves. Refuses if that is unknown, because the cluster may be taking writes. */
 export function hasQuorum(view: View): boolean {
     const answer = byQuorum(view, { serving: true, down: false, unknown: undefined });
     if (answer === undefined) {
@@ -73,7 +73,7 @@ function refuseForeignVolumes(view: View, members: Member[]): void {
 }
 
 /** Completes a plan with the volumes that --replace names, and with any other request that the plan cancels. */
-function completed(view: View, { replace = [] }: RecoveryOptions, text: string[], steps: Step[]): Plan {
+function completePlan(view: View, { replace = [] }: RecoveryOptions, text: string[], steps: Step[]): Plan {
     const named = replace.map((ordinal) => memberAt(view, ordinal));
     const ready = named.filter(isUnseen);
     if (ready.length > 0) {
@@ -141,8 +141,8 @@ function unfinishedRestore(view: View, purpose: string): Request | undefined {
     const isMoving =
         /^latest$/i.test(selector.trim()) ||
         (kind === "archive" && !/^\d+$/.test(selector.trim()) && relativeSelector(selector.trim()) !== undefined);
-    const isWanted = purpose !== RECOVER && !(isMoving && view.members.every(isHealthy));
-    return isWanted ? awaitsCleanup(view, purpose) : undefined;
+    const mayResume = purpose !== RECOVER && !(isMoving && view.members.every(isHealthy));
+    return mayResume ? awaitsCleanup(view, purpose) : undefined;
 }
 
 export function planContinuation(view: View, request: Request, options: RecoveryOptions): Plan {
@@ -150,7 +150,7 @@ export function planContinuation(view: View, request: Request, options: Recovery
     const text = isDone
         ? `This waits for the members to rejoin after the finished request: ${describeRequest(request)}. It does not replace the data again.${request.backup ? " To restore once more, repeat the command when this one has finished." : ""}`
         : `This continues an earlier request: ${describeRequest(request)}. All later writes are lost.`;
-    const plan = completed(view, options, [text], [{ action: "continue", source: request.request }]);
+    const plan = completePlan(view, options, [text], [{ action: "continue", source: request.request }]);
     return { ...plan, isHarmless: isDone && !options.replace };
 }
 
@@ -184,7 +184,7 @@ export function planRecovery(view: View, options: RecoveryOptions): Plan & { tar
         ...newerWritesOn(newer),
     ];
     return {
-        ...completed(view, options, text, [
+        ...completePlan(view, options, text, [
             { action: "recover", member: target.name, claim: target.claim?.metadata?.uid },
         ]),
         target,
@@ -284,7 +284,7 @@ export function planRestore(
         },
     ];
     const replace = options.replace?.filter((ordinal) => ordinal !== target.ordinal);
-    return { ...completed(view, { replace }, text, steps), target, isRollback };
+    return { ...completePlan(view, { replace }, text, steps), target, isRollback };
 }
 
 /** A running member, by preference one with an empty volume. A pod that cannot run must get a new volume first. */

@@ -7,7 +7,7 @@ import { jobEndCondition } from "../cluster/view";
 import { Refusal } from "../support/errors";
 import type { Settings } from "./procedure";
 
-export async function appliedSettings(cluster: Cluster): Promise<Settings> {
+export async function readAppliedSettings(cluster: Cluster): Promise<Settings> {
     const { rollout, rootPasswordSecret } = cluster.names;
     const job = await cluster.get<V1Job>("job", rollout);
     if (!job) {
@@ -30,7 +30,7 @@ export async function appliedSettings(cluster: Cluster): Promise<Settings> {
  * The settings that a paused procedure recorded, with the current values of the settings that depend on the TLS mode. The user may
  * have changed those during the pause, and a record of version 0.3.0 lacks them.
  */
-export async function resumedSettings(cluster: Cluster, recorded: Settings): Promise<Settings> {
+export async function readResumedSettings(cluster: Cluster, recorded: Settings): Promise<Settings> {
     const job = await cluster.get<V1Job>("job", cluster.names.rollout);
     const text = job?.metadata?.annotations?.[PUBLISHED_SETTINGS];
     if (text === undefined) {

@@ -8,7 +8,7 @@ import { readView, memberVariable, type View } from "../cluster/view";
 import { awaitView } from "../cluster/wait";
 import { carryOut, type Plan, type SafetyOptions } from "../plans/plan";
 import { Refusal } from "../support/errors";
-import { say } from "../support/output";
+import { log } from "../support/output";
 import { newPassword, OLD_PASSWORD_IS_LOST } from "./root-password";
 
 /** Succeeds if the pod's Secret has the password on standard input, and etcd accepts it. */
@@ -25,18 +25,18 @@ export function findOwnSecret({ cluster, statefulSet }: View): string | undefine
 export async function rotateOwnSecret(view: View, name: string, options: SafetyOptions): Promise<number> {
     const { cluster } = view;
     const key = memberVariable(view, "PASSWORD_KEY") ?? PASSWORD_KEY;
-    const text = (await rotatable(view, name, key)).data!.previous
+    const text = (await readRotatableSecret(view, name, key)).data!.previous
         ? `This finishes the rotation in the Secret ${name}, and removes the old password from it.`
         : `This puts a new, random root password into the Secret ${name}. No member restarts.`;
     const plan: Plan = { text: [text, OLD_PASSWORD_IS_LOST], steps: [{ action: "update" }], risks: [] };
     return carryOut(cluster, options, plan, async () => {
-        let secret = await rotatable(await readView(cluster), name, key);
+        let secret = await readRotatableSecret(await readView(cluster), name, key);
         if (!secret.data!.previous) {
             const data = { ...secret.data, [key]: btoa(newPassword()), previous: secret.data![key]! };
             secret = await cluster.write({ ...secret, data });
         }
-        say("- waiting a minute or two, until every member has the new password");
-        await awaitView(cluster, "the new password", (current) => hasPassword(current, secret.data![key]!));
+        log("- waiting a minute or two, until every member has the new password");
+        await awaitView(cluster, "the new password", (current) => checkPassword(current, secret.data![key]!));
         // The write fails if another client has changed the Secret meanwhile.
         delete secret.data!.previous;
         await cluster.write(secret);
@@ -67,7 +67,7 @@ export function findSecretManager({ metadata = {} }: V1Secret): string | undefin
         : Object.keys(MANAGERS).find((tool) => marks.some((mark) => MANAGERS[tool]!.test(mark)));
 }
 
-async function rotatable(view: View, name: string, key: string): Promise<V1Secret> {
+async function readRotatableSecret(view: View, name: string, key: string): Promise<V1Secret> {
     const { cluster } = view;
     const secret = await cluster.get<V1Secret>("secret", name, "--show-managed-fields");
     const owner = secret && findSecretManager(secret);
@@ -76,7 +76,7 @@ async function rotatable(view: View, name: string, key: string): Promise<V1Secre
             `${owner} manages the Secret ${name}, and would revert it. Rotate it there: see docs/tls-and-secrets.md, 'Supply your own root password Secret'.`,
         );
     }
-    if (!secret?.data?.[key] || !(secret.data.previous ?? (await hasPassword(view, secret.data[key])))) {
+    if (!secret?.data?.[key] || !(secret.data.previous ?? (await checkPassword(view, secret.data[key])))) {
         throw new Refusal(
             `not every member is healthy and accepts the password in the Secret ${name}. Next: ${cluster.command("doctor")}`,
         );
@@ -84,7 +84,7 @@ async function rotatable(view: View, name: string, key: string): Promise<V1Secre
     return secret;
 }
 
-async function hasPassword({ cluster, members }: View, encoded: string): Promise<boolean> {
+async function checkPassword({ cluster, members }: View, encoded: string): Promise<boolean> {
     const check = (pod: string) => cluster.shell(pod, HAS_PASSWORD, [], { input: atob(encoded) });
     const outcomes = await Promise.all(members.map(({ name }) => check(name)));
     return members.length > 0 && members.every(isHealthy) && outcomes.every(({ status }) => status === 0);

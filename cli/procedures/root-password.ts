@@ -28,7 +28,7 @@ export const PASSWORD_ROTATION: Procedure = {
     secretKeys: ["rootPassword", "previousRootPassword"],
 
     async writeSecrets(stack, { isRotating }, cluster) {
-        const { rootPassword, previousRootPassword } = await stack.config("--show-secrets");
+        const { rootPassword, previousRootPassword } = await stack.readConfig("--show-secrets");
         const inSecret = (await readPasswords(cluster, cluster.names.rootPasswordSecret))[PASSWORD_KEY];
         // The Secret is missing only while an update replaces it, and by then the config has the previous password.
         const previous = previousRootPassword ?? inSecret!;

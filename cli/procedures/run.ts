@@ -5,8 +5,8 @@ import type { Cluster } from "../cluster/cluster";
 import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/plan";
 import { refuseArguments, refuseOtherChanges, refuseOtherDeletions } from "../stack/refusals";
 import { afterFirstChange, EXIT, Refusal } from "../support/errors";
-import { print, say } from "../support/output";
-import { appliedSettings, resumedSettings } from "./applied";
+import { print, log } from "../support/output";
+import { readAppliedSettings, readResumedSettings } from "./applied";
 import { diffSettings, planSteps, type Procedure, type Settings, type Step } from "./procedure";
 import type { Stack } from "../stack/stack";
 
@@ -40,8 +40,8 @@ export async function runProcedure(run: Run, options: SafetyOptions): Promise<nu
         );
     }
     const start = progress?.isApplied
-        ? await resumedSettings(cluster, progress.step.settings)
-        : (progress?.step.settings ?? (await appliedSettings(cluster)));
+        ? await readResumedSettings(cluster, progress.step.settings)
+        : (progress?.step.settings ?? (await readAppliedSettings(cluster)));
     const steps = remainingSteps(run, start, progress);
     if (steps.length === 0) {
         print(options, { finished: true }, "The cluster has these settings already.");
@@ -61,7 +61,7 @@ async function takeAll(run: Run, start: Settings, steps: Step[], progress?: Prog
             const text = `Paused. ${step.first}\nThen run: ${next}`;
             return { value: { finished: false, first: step.first, next }, text, code: EXIT.unhealthy };
         }
-        say(`- ${step.effect}`);
+        log(`- ${step.effect}`);
         const from = steps[index - 1]?.settings ?? start;
         progress = step === progress?.step ? await repeat(run, progress) : await take(run, from, step, progress);
     }
@@ -100,7 +100,7 @@ async function prepare({ stack }: Run, progress?: Progress): Promise<void> {
         throw new Refusal("another command has just changed the stack's config. Run this one again.");
     }
     if (progress && !progress.isApplied) {
-        say("- cleaning up after the unfinished update");
+        log("- cleaning up after the unfinished update");
         await stack.refresh();
     }
     // An unfinished step is a change itself, so a preview alone cannot show whether there are others.
@@ -157,12 +157,12 @@ async function write({ cluster, stack, procedure }: Run, from: Settings, to: Set
 
 /** A digest of the config. It omits the values of secrets, because it is stored as plain text. */
 async function readConfigDigest(stack: Stack): Promise<string> {
-    const entries = Object.entries(await stack.config()).filter(([key, value]) => key !== PROGRESS_KEY && value);
+    const entries = Object.entries(await stack.readConfig()).filter(([key, value]) => key !== PROGRESS_KEY && value);
     return createHash("sha256").update(JSON.stringify(entries.sort())).digest("hex").slice(0, 16);
 }
 
 async function readProgress(stack: Stack): Promise<Progress | undefined> {
-    const text = (await stack.config())[PROGRESS_KEY];
+    const text = (await stack.readConfig())[PROGRESS_KEY];
     return text === undefined ? undefined : (JSON.parse(text) as Progress);
 }
 

@@ -56,7 +56,7 @@ function nextStep(settings: Settings, target: Source, cluster: Cluster): Step | 
             throw new Refusal(`a rotation of the CA is unfinished. Finish it first: ${cluster.command("rotate ca")}`);
         }
         return target.tls === "off"
-            ? { effect: `Clients may also use HTTP. ${RESTARTS}`, settings: at(settings, OFF, settings, "switch") }
+            ? { effect: `Clients may also use HTTP. ${RESTARTS}`, settings: atStage(settings, OFF, settings, "switch") }
             : begin(settings, settings, target);
     }
     const { stage, from: tls, secret: tlsSecret, issuer: tlsIssuer, generation } = migration;
@@ -75,9 +75,9 @@ function nextStep(settings: Settings, target: Source, cluster: Cluster): Step | 
     return (stage === "prepare") === isForward
         ? {
               ...changeOver(left, reached, cluster),
-              settings: at(settings, old, settings, isForward ? "switch" : "prepare"),
+              settings: atStage(settings, old, settings, isForward ? "switch" : "prepare"),
           }
-        : { ...end(left, reached), settings: only(settings, reached), isLast: true };
+        : { ...end(left, reached), settings: settled(settings, reached), isLast: true };
 }
 
 function begin(settings: Settings, old: Source, target: Source): Step {
@@ -85,7 +85,7 @@ function begin(settings: Settings, old: Source, target: Source): Step {
     const tlsCaGenerations = issues(old) && issues(target) ? [(old.tlsCaGenerations?.[0] ?? 1) + 1] : undefined;
     return {
         effect: `${old.tls === "off" ? "Clients may also use HTTPS" : "The members also trust the new CA"}. ${RESTARTS}`,
-        settings: at(settings, old, { ...target, tlsCaGenerations }, "prepare"),
+        settings: atStage(settings, old, { ...target, tlsCaGenerations }, "prepare"),
     };
 }
 
@@ -117,13 +117,13 @@ function end(left: Source, reached: Source): Omit<Step, "settings"> {
     };
 }
 
-const only = (settings: Settings, { tls, tlsSecret, tlsIssuer, tlsCaGenerations }: Source): Settings => ({
+const settled = (settings: Settings, { tls, tlsSecret, tlsIssuer, tlsCaGenerations }: Source): Settings => ({
     ...settings,
     ...{ tls, tlsSecret, tlsIssuer, tlsCaGenerations, tlsMigration: undefined },
 });
 
-const at = (settings: Settings, old: Source, target: Source, stage: EtcdTlsStage): Settings => ({
-    ...only(settings, target),
+const atStage = (settings: Settings, old: Source, target: Source, stage: EtcdTlsStage): Settings => ({
+    ...settled(settings, target),
     tlsMigration: {
         stage,
         from: old.tls,

@@ -20,7 +20,7 @@ import { awaitView, deleteVolume } from "../cluster/wait";
 import { carryOut, type Plan, type Result, type Step } from "../plans/plan";
 import { planContinuation, type RecoveryOptions } from "../plans/recoveries";
 import { afterFirstChange, EXIT, Refusal } from "../support/errors";
-import { printable, say, sayOnce } from "../support/output";
+import { printable, log, logOnce } from "../support/output";
 import { deleteRestoreJob, fetchRestoreProgress, startRestoreJob } from "./restore-job";
 
 /** A pod reports an obstacle that may be seconds old, and a new pod needs a moment to be scheduled. */
@@ -50,13 +50,13 @@ export function resume(view: View, request: Request, options: RecoveryOptions): 
 
 export async function follow(cluster: Cluster, request: Request, plan: Plan, alreadyDone = false): Promise<Result> {
     const serving = await awaitRecovery(cluster, request);
-    say(`- ${memberAt(serving, requestedOrdinal(request)).name} serves, and the others may join`);
+    log(`- ${memberAt(serving, requestedOrdinal(request)).name} serves, and the others may join`);
     for (const step of plan.steps.filter(({ action }) => action === "delete-volume")) {
         await replaceLostVolume(cluster, step).catch(afterFirstChange());
     }
     const since = performance.now();
     const isStuck = (member: Member) =>
-        !member.report && !member.isReady && performance.now() - since > (isLost(member) ? GRACE_MS : START_MS);
+        !member.report && !member.isReady && performance.now() - since > (isUnreachable(member) ? GRACE_MS : START_MS);
     const view = await awaitView(cluster, "all members", ({ members }) =>
         members.every((each) => isHealthy(each) || isStuck(each)),
     );
@@ -65,7 +65,7 @@ export async function follow(cluster: Cluster, request: Request, plan: Plan, alr
         if (findRestoreJob(view, request)) {
             await deleteRestoreJob(cluster);
         }
-        say("Restart the applications that log in with a password. See docs/disaster-recovery.md, 'After a restore'.");
+        log("Restart the applications that log in with a password. See docs/disaster-recovery.md, 'After a restore'.");
     }
     const undo = request.confirmation ? undoCommand(serving) : undefined;
     const value = { recovered: true, alreadyDone, undo };
@@ -107,17 +107,17 @@ const replaceLostVolume = (cluster: Cluster, { member: name, claim }: Step): Pro
             return `the other members must confirm a quorum without ${name}`;
         }
         return () => {
-            say(`- deleting the PVC and pod of ${name}`);
+            log(`- deleting the PVC and pod of ${name}`);
             return deleteVolume(cluster, member);
         };
     });
 
-const isLost = ({ pod, execError, isReady }: Member): boolean =>
+const isUnreachable = ({ pod, execError, isReady }: Member): boolean =>
     (execError !== undefined && !isReady) ||
     (pod?.status?.conditions?.some(({ reason }) => reason === "Unschedulable") ?? false);
 
 async function awaitRecovery(cluster: Cluster, request: Request): Promise<View> {
-    const report = sayOnce();
+    const report = logOnce();
     let blockedSince = Infinity;
     return awaitView(cluster, "the recovery", async (view) => {
         const job = findRestoreJob(view, request);

@@ -17,11 +17,11 @@ export async function selectCluster(selection: Selection, canLoseData: boolean):
         return findCluster(selection, { canLoseData });
     }
     const stack = await Stack.select(selection.stack);
-    return clusterOfStack(await locateInState(stack, await stack.state(), selection), selection);
+    return connectAndVerify(await locateInState(stack, await stack.readState(), selection), selection);
 }
 
 /** The stack decides which cluster this is. Options that lead to another one are an error. */
-export async function clusterOfStack(location: Location, selection: Selection): Promise<Cluster> {
+export async function connectAndVerify(location: Location, selection: Selection): Promise<Cluster> {
     const cluster = await connectThrough(location, selection);
     const state = await cluster.get<V1ConfigMap>("configmap", cluster.names.clusterState);
     if (!state || state.metadata?.uid !== location.uid) {

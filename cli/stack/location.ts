@@ -7,7 +7,7 @@ import { Project } from "../../stacks/project";
 import { DESCRIPTION_FILE, type Description } from "../../stacks/records";
 import type { Selection } from "../cluster/cluster";
 import { NoCluster, Refusal, UsageError } from "../support/errors";
-import { quoted, say } from "../support/output";
+import { quoted, log } from "../support/output";
 import { createPrivateFile } from "../support/private-file";
 import { Stack } from "./stack";
 import { isDefaultProvider, type Place, type Resource, type State } from "./state";
@@ -61,7 +61,7 @@ async function locateComponent(stack: Stack, state: State, component: Resource):
     const hasDefaultProvider = recorded === undefined || isDefaultProvider(recorded);
     const { kubeconfig, context, cluster } = recorded?.inputs ?? {};
     if ([kubeconfig, context, cluster].includes(null)) {
-        say(
+        log(
             `note: Pulumi cannot decrypt the provider's settings, so this tries your own kubeconfig. ${NEEDS_PASSPHRASE}`,
         );
     }
@@ -84,9 +84,9 @@ async function locateComponent(stack: Stack, state: State, component: Resource):
 /** The provider's settings in the config, which may be newer than the state. Undefined in a clone that lacks the stack's file. */
 async function readProviderConfig(stack: Stack): Promise<ProviderSettings | undefined> {
     const keys = ["kubernetes:kubeconfig", "kubernetes:context", "kubernetes:cluster"];
-    const visible = await stack.config();
+    const visible = await stack.readConfig();
     const hasSecret = keys.some((key) => key in visible && visible[key] === undefined);
-    const config = hasSecret ? await stack.config("--show-secrets").catch(() => visible) : visible;
+    const config = hasSecret ? await stack.readConfig("--show-secrets").catch(() => visible) : visible;
     const [kubeconfig, context, cluster] = keys.map((key) => config[key]);
     return (kubeconfig ?? context) ? { kubeconfig, context, cluster } : undefined;
 }
@@ -124,7 +124,7 @@ export async function locateConfigured(stack: Stack, state: State): Promise<Loca
 export async function openStack(name?: string): Promise<{ stack: Stack; state: State } | undefined> {
     const open = async () => {
         const stack = await Stack.select(name);
-        return { stack, state: await stack.state() };
+        return { stack, state: await stack.readState() };
     };
     return Project.find() && (name === undefined ? open().catch(tolerate) : open());
 }
@@ -140,6 +140,6 @@ function tolerate(error: Error): undefined {
     if (seemsConfigured()) {
         throw error;
     }
-    say(`note: this continues without the project's stack: ${error instanceof Refusal ? error.why : error.message}`);
+    log(`note: this continues without the project's stack: ${error instanceof Refusal ? error.why : error.message}`);
     return undefined;
 }

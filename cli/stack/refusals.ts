@@ -21,7 +21,7 @@ const listOf = (resources: Resource[]): string => resources.map(({ urn }) => `\n
 
 /** A procedure's update runs the whole program unconfirmed. It may delete no other resource, and replace only the cluster's dependents. */
 export async function refuseOtherDeletions(stack: Stack): Promise<void> {
-    const { configured, others, dependents } = await stack.state();
+    const { configured, others, dependents } = await stack.readState();
     if (others.length === 0) {
         return;
     }
@@ -55,7 +55,7 @@ export async function refuseOtherDeletions(stack: Stack): Promise<void> {
 
 /** Refuses if other resources depend on the component, because Pulumi would destroy it only together with them. */
 export async function refuseDependents(stack: Stack): Promise<void> {
-    const { dependents } = await stack.state();
+    const { dependents } = await stack.readState();
     if (dependents.length > 0) {
         throw new Refusal(
             `these resources of your program depend on the new cluster:${listOf(dependents)}\nPoint them at the old cluster in the program, apply only that, and run this again.`,

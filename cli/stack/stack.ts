@@ -53,18 +53,14 @@ export class Stack {
     }
 
     /** Decrypts the state only if a secret locates a cluster, because that may need a passphrase. If that fails, the secrets stay encrypted. */
-    async state(): Promise<State> {
+    async readState(): Promise<State> {
         const state = new State(await this.read(["stack", "export"]));
         const decrypted = state.needsSecrets ? await this.run(["stack", "export", "--show-secrets"]) : undefined;
         return decrypted?.status === 0 ? new State(decrypted.stdout) : state;
     }
 
-    async place(): Promise<Place | undefined> {
-        return (await this.state()).placeOf();
-    }
-
     /** The config values that are set. The settings' keys lose their prefix, and all other keys keep theirs. */
-    async config(...flags: string[]): Promise<Record<string, string | undefined>> {
+    async readConfig(...flags: string[]): Promise<Record<string, string | undefined>> {
         const all = JSON.parse(await this.read(["config", "--json", ...flags])) as Record<string, { value?: string }>;
         const prefix = this.fullKey("");
         const withoutPrefix = (key: string) => (key.startsWith(prefix) ? key.slice(prefix.length) : key);
@@ -104,14 +100,14 @@ export class Stack {
 
     async unprotect(): Promise<void> {
         // Older versions of Pulumi take only one URN.
-        for (const { urn } of (await this.state()).own().filter(({ protect }) => protect)) {
+        for (const { urn } of (await this.readState()).own().filter(({ protect }) => protect)) {
             await this.read(["state", "unprotect", "--yes", urn]);
         }
     }
 
     /** Destroys the component, or the whole stack if it has nothing else. Pulumi refuses if another resource uses the component. */
     async destroy(): Promise<void> {
-        const state = await this.state();
+        const state = await this.readState();
         const command = ["destroy", "--yes", "--skip-preview"];
         if (state.others.length === 0) {
             await this.read(command);
@@ -123,7 +119,7 @@ export class Stack {
     /** Refreshes the component, and fails if another update is running. Removes a lock only if its local process has exited. */
     async refresh(): Promise<void> {
         // Without a target, Pulumi would refresh everything. The pattern matches only the stack itself.
-        const targets = ["--target", "**::pulumi:pulumi:Stack::**", ...targetArguments((await this.state()).own())];
+        const targets = ["--target", "**::pulumi:pulumi:Stack::**", ...targetArguments((await this.readState()).own())];
         const refresh = () => this.run(["refresh", "--yes", "--skip-preview", ...targets]);
         let outcome = await refresh();
         if (outcome.status !== 0 && isAbandoned(outcome.stderr)) {

@@ -28,9 +28,9 @@ export interface Place {
 const SIGNATURE = "4dabf18193072939515e22adb298388d";
 const SECRET = "1b47061264138c4ac30d75fd1eb44270";
 
-function revealed(_: string, value: unknown): unknown {
+function revealSecret(_: string, value: unknown): unknown {
     const { [SIGNATURE]: signature, plaintext = "null" } = (value ?? {}) as Record<string, string | undefined>;
-    return signature === SECRET ? JSON.parse(plaintext, revealed) : value;
+    return signature === SECRET ? JSON.parse(plaintext, revealSecret) : value;
 }
 
 const nameOf = ({ urn }: Resource): string => urn.split("::").slice(3).join("::");
@@ -45,7 +45,7 @@ export class State {
 
     /** `exported` is the output of `pulumi stack export`. */
     constructor(exported: string) {
-        const { deployment } = JSON.parse(exported, revealed) as { deployment?: { resources?: Resource[] } };
+        const { deployment } = JSON.parse(exported, revealSecret) as { deployment?: { resources?: Resource[] } };
         this.resources = deployment?.resources ?? [];
     }
 

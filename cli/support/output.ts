@@ -4,7 +4,7 @@ export interface OutputOptions {
     output?: "text" | "json";
 }
 
-export function say(line: string): void {
+export function log(line: string): void {
     process.stderr.write(`${line}\n`);
 }
 
@@ -13,12 +13,12 @@ export function print({ output }: OutputOptions, value: unknown, text: string): 
 }
 
 /** Returns a function that logs each line only the first time. */
-export function sayOnce(): (line: string) => void {
+export function logOnce(): (line: string) => void {
     const shown = new Set<string>();
     return (line) => {
         if (!shown.has(line)) {
             shown.add(line);
-            say(`  ${line}`);
+            log(`  ${line}`);
         }
     };
 }

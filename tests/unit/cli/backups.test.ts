@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 
 import { backupTable, parseBackups } from "../../../cli/backup/table";
 import { describe as describeStatus, buildStatus } from "../../../cli/commands/status";
-import { openItems } from "../../../cli/doctor/checklist";
+import { readOpenItems } from "../../../cli/doctor/checklist";
 import { diagnose } from "../../../cli/doctor/diagnose";
 import { planRestore } from "../../../cli/plans/recoveries";
 import { cluster, member, SUPPORTED, view } from "../../support/unit/cli-view";
@@ -12,7 +12,7 @@ const at = (time: string) => new Date(`2027-01-01T${time}Z`);
 
 const checklist = async (reading: ReturnType<typeof view>) => {
     const withoutPolicy = Object.assign(Object.create(cluster), { get: async () => undefined });
-    return (await openItems({ ...reading, cluster: withoutPolicy })).join("\n");
+    return (await readOpenItems({ ...reading, cluster: withoutPolicy })).join("\n");
 };
 
 describe("hourly backups, of which the newest was taken at 01:00", () => {

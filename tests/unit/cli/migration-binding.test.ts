@@ -34,7 +34,8 @@ describe("the objects of a migration", () => {
             get: async (kind: string) => live[kind] && { metadata: { uid: live[kind] }, spec: { replicas } },
             kubectlCommand: String,
         };
-        const stack = { name: "new", place: async () => ({ uid: inState }), pinnedCluster: async () => pinned };
+        const state = { placeOf: () => ({ uid: inState }), pin: { cluster: pinned } };
+        const stack = { name: "new", readState: async () => state };
         const progress = { source: { namespace: "shop", name: "etcd" }, sourceUids };
         const migration = { stack, cluster, old: cluster, progress, kubernetesId: "here" };
         return accepts(requireSameObjects(migration as unknown as Migration));

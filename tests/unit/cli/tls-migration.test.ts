@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 
 import type { Cluster } from "../../../cli/cluster/cluster";
-import { resumedSettings } from "../../../cli/procedures/applied";
+import { readResumedSettings } from "../../../cli/procedures/applied";
 import { diffSettings, planSteps, type Procedure, type Settings } from "../../../cli/procedures/procedure";
 import { tlsMigration } from "../../../cli/procedures/tls-migration";
 import type { EtcdClusterArgs } from "../../../components";
@@ -68,7 +68,7 @@ describe("migrate tls", () => {
         const current = { ...paused, tlsLifetime: "2y" };
         const job = { metadata: { annotations: settingsAnnotation(validated(current)) } };
         const live = { names: cluster.names, get: async () => job } as unknown as Cluster;
-        const resumed = await resumedSettings(live, published({ ...paused, tlsExtraNames: ["old.example.org"] }));
+        const resumed = await readResumedSettings(live, published({ ...paused, tlsExtraNames: ["old.example.org"] }));
         assert.deepEqual(diffSettings(resumed, published(current)), []);
     });
 
