@@ -29,10 +29,9 @@ export function findArchiver({ objects }: Objects): string | undefined {
     return running[0]?.metadata?.name;
 }
 
-export const inArchiver = (pod: string, command: string[], flags: string[] = []): string[] => [
-    ...["exec", ...flags, pod, `--container=${ARCHIVER_CONTAINER}`, "--"],
-    ...command,
-];
+export function inArchiver(pod: string, command: string[], flags: string[] = []): string[] {
+    return ["exec", ...flags, pod, `--container=${ARCHIVER_CONTAINER}`, "--", ...command];
+}
 
 /** Runs a command of the archiver's program, shows its progress, and yields its results. */
 export async function* query<T>(view: Objects, args: string[], input?: Readable): AsyncGenerator<T> {

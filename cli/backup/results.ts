@@ -25,7 +25,6 @@ export function describeResults(results: Results | undefined, now = Date.now()):
 export const NOT_SCHEDULED =
     "not scheduled: the CronJob is created only after the rollout and the check of the store have succeeded. Run pulumi up to see why";
 
-/** The last failure, unless a backup has been verified since. */
 export const lastBackupFailure = (results: Results): string | undefined =>
     results.failed && Number(results["failed-time"]) > Number(results["proven-time"] ?? 0)
         ? printable(results.failed)

@@ -173,7 +173,6 @@ export class Journey {
         }
     }
 
-    /** Runs `etcd-cluster` in a process of its own, as a user would. */
     private async command(words: string[]): Promise<{ status: number; output: string }> {
         this.signal.throwIfAborted();
         const child = spawn(process.execPath, [path.resolve(process.argv[1]!), ...this.cluster.flags, ...words]);

@@ -4,7 +4,7 @@ import { printable } from "../support/output";
 import { findObject, type View } from "./view";
 
 export interface Expiry {
-    /** Such as "the CA". */
+    /** The certificate's name in messages, such as "the CA". */
     certificate: string;
     ends: Date;
 }

@@ -17,7 +17,7 @@ export interface Selection {
 
 /** How printed commands reach a cluster that was found through a stack. */
 export interface StackRoute {
-    /** The options of `etcd-cluster`. */
+    /** The options of `etcd-cluster` that select the stack's cluster. */
     selection: Selection;
     /** Whether the kubeconfig is in the stack and not in a file, so that kubectl cannot reach the cluster by itself. */
     holdsKubeconfig: boolean;
@@ -133,7 +133,6 @@ export class Cluster {
         return this.connection.path && outcome.stderr.includes("(NotFound)") ? send(this.connection.path) : outcome;
     }
 
-    /** Runs a shell script in a member's container. */
     shell(pod: string, script: string, args: string[] = [], options?: RunOptions): Promise<Outcome> {
         const flags = options?.input === undefined ? [] : ["--stdin"];
         return this.kubectl.run(execArguments(pod, ["-c", script, "sh", ...args], flags), options);
@@ -148,7 +147,6 @@ export class Cluster {
 
 export const ETCDCTL = "/scripts/etcdctl.sh";
 
-/** The arguments of kubectl that run the shell in a member's container. */
 export function execArguments(pod: string, args: string[], flags: string[] = []): string[] {
     return ["exec", ...flags, pod, `--container=${CONTAINER}`, "--", "/toolbox/sh", ...args];
 }

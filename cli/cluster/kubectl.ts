@@ -23,7 +23,6 @@ export interface Kubectl {
 
 export const NO_KUBECTL = "kubectl is not on PATH; install it (https://kubernetes.io/docs/tasks/tools/)";
 
-/** `flags` precede the arguments of every call. */
 export function kubectlWith(flags: string[]): Kubectl {
     const start: Kubectl["start"] = (args, stdio) => spawn("kubectl", [...flags, ...args], { stdio });
     return { start, run: (args, options) => collect(start(args, "pipe"), options) };

@@ -32,7 +32,7 @@ export interface Request {
 const WITHDRAWN = "withdrawn";
 /** Enough for the veto period and the check of a large snapshot, or for the restore Job to start. */
 const EXPIRY_SECONDS = 600;
-/** The restore Job's annotation with its request. */
+/** The annotation that ties the restore Job to its request. */
 export const REQUEST = "etcd-cluster/request";
 
 const commandRequestMap = (view: View) => findObject(view, "ConfigMap", view.cluster.names.commandRequest);

@@ -29,7 +29,6 @@ export interface Member {
     hash?: string;
 }
 
-/** The archiver's status, or why it has none. */
 export type ArchiveState = ArchiveStatus | { silence: string };
 
 export interface View {

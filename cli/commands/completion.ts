@@ -12,7 +12,6 @@ export const COMPLETION_SCRIPTS: Record<string, string> = {
     fish: "complete -c etcd-cluster -a '(etcd-cluster __complete -- (commandline -opc)[2..-1])'",
 };
 
-/** The subcommands and options that may follow these words. */
 export function completionsAfter(program: Command, words: string[]): string[] {
     const command = words.reduce(
         (parent, word) => parent.commands.find((each) => each.name() === word) ?? parent,

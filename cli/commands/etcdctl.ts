@@ -34,7 +34,6 @@ export function readsInput(args: string[]): boolean {
     return command === "txn" || lacksValue || setsPassword || isInteractive || asksPassword;
 }
 
-/** A member with a quorum, or else any whose etcd runs. */
 export function bestMember({ members, cluster }: View): Member {
     const member = members.find(({ report }) => report?.hasQuorum) ?? members.find(({ report }) => report?.metrics);
     if (!member) {

@@ -20,7 +20,6 @@ import { wrongPassword } from "./root-password";
 import { scaledToZero } from "./scaled-to-zero";
 import { abandoned, halfReplaced, pending, unseen } from "./unfinished";
 
-/** The Warning events of the cluster's objects, oldest first. */
 export async function readWarnings(cluster: Cluster): Promise<CoreV1Event[]> {
     const events = await cluster.list<CoreV1Event>("events", "--field-selector=type=Warning");
     const isOwn = ({ involvedObject: { name = "" } }: CoreV1Event) =>

@@ -11,7 +11,7 @@ export interface Advice {
 }
 
 export interface Finding extends Advice {
-    /** A stable name, for programs. */
+    /** A stable name for the finding, on which programs rely. */
     id: string;
     problem: string;
 }

@@ -4,7 +4,6 @@ import { NUL, type KeyValue } from "../../archiver/etcd/messages";
 import { printable } from "../support/output";
 
 export interface Differences {
-    /** The number of keys that are the same. */
     equal: number;
     writtenOnOld: KeyValue[];
     deletedOnOld: KeyValue[];
@@ -75,6 +74,17 @@ export async function compareKeys(
         copy = order >= 0 ? (await newKeys.next()).value : copy;
     }
     return found;
+}
+
+/** The IDs of the keys' leases that have expired on the source. A restore keeps each lease's ID. */
+export async function findEndedLeases(source: Connection, keys: KeyValue[]): Promise<Set<string>> {
+    const ids = new Set(keys.filter((key) => !hasNoLease(key)).map(({ lease }) => lease));
+    for (const id of ids) {
+        if ((await source.call("Lease/LeaseTimeToLive", { id })).grantedTtl !== "0") {
+            ids.delete(id);
+        }
+    }
+    return ids;
 }
 
 /** One line with the number of keys and the first names, or none without keys. */

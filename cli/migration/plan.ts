@@ -15,7 +15,7 @@ import { validateSettings } from "./validation";
 export interface MigrationPlan extends Plan {
     method: Method;
     changes: Change[];
-    /** Whether `rootPassword` is to be the source's. */
+    /** Whether the migration sets `rootPassword` to the source's password. */
     copiesPassword: boolean;
     notCarriedOver: string[];
     /** The new members' StorageClass, unless it is the default. */

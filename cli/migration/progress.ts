@@ -67,7 +67,6 @@ export async function refuseIfProgressed(stack: Stack, progress?: Progress): Pro
     }
 }
 
-/** Removes the record, and the settings that the migration has added. */
 export function forget({ stack, progress }: Migration): Promise<void> {
     const keys = [...progress.changes.map(([key]) => key), ...(progress.copiesPassword ? ["rootPassword"] : [])];
     return stack.change([...keys, PROGRESS_KEY].map((key) => [key, undefined]));

@@ -18,7 +18,6 @@ export interface Access {
     pod: string;
     port: number;
     password?: string;
-    /** Set if the port has TLS. */
     tls?: { cert?: string; key?: string };
 }
 

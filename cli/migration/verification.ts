@@ -4,9 +4,16 @@ import type { KeyValue } from "../../archiver/etcd/messages";
 import { COPY_NAME } from "../cluster/old-members";
 import { readView } from "../cluster/view";
 import { Refusal } from "../support/errors";
-import { compareKeys, deleteUnchanged, describeKeys, hasNoLease, listKeys, type Differences } from "./differences";
+import {
+    compareKeys,
+    deleteUnchanged,
+    describeKeys,
+    findEndedLeases,
+    hasNoLease,
+    listKeys,
+    type Differences,
+} from "./differences";
 import { isFrozen, withSource } from "./freeze";
-import { findEndedLeases } from "./leases";
 import type { Migration } from "./progress";
 import { readOwnAccess, withEtcd } from "./tunnel";
 

@@ -17,7 +17,6 @@ interface Progress {
     subject: string;
     command: string;
     goal?: string;
-    /** The settings before the step. */
     from: Settings;
     step: Step;
     isApplied: boolean;

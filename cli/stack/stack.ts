@@ -8,7 +8,7 @@ import { Project } from "../../stacks/project";
 import type { ConfigLayout } from "../../stacks/records";
 import { collect, waitForExit, succeeding, type Outcome } from "../cluster/kubectl";
 import { interruptIfOrphaned } from "../support/orphans";
-import { State, targetArguments, type Place } from "./state";
+import { State, targetArguments } from "./state";
 
 /** A path such as clients.orders.generations, and its new value. Undefined removes it. */
 export type Change = [path: string, value: unknown];
@@ -34,7 +34,6 @@ export class Stack {
         return new Stack(this.name, { configNamespace, argumentKeys });
     }
 
-    /** Adds the settings' prefix to a key or path that has none. */
     fullKey(key: string): string {
         return /^[\w-]+:/.test(key) ? key : `${this.layout.configNamespace ?? this.project?.name}:${key}`;
     }

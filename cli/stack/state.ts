@@ -65,7 +65,6 @@ export class State {
         return pin && { ...pin.inputs };
     }
 
-    /** Whether a value that locates a cluster is encrypted. */
     get needsSecrets(): boolean {
         return this.components.some((component) => {
             const { kubeconfig, context, cluster } = this.providerOf(component)?.inputs ?? {};
