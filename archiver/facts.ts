@@ -15,5 +15,9 @@ export const recordFact = (key: string, value: string): void =>
 
 /** Ends this container once place.sh has ended. */
 export function exitWithRestore(): void {
-    setInterval(() => fact("ended") === "" || process.exit(0), 300).unref();
+    setInterval(() => {
+        if (fact("ended") !== "") {
+            process.exit(0);
+        }
+    }, 300).unref();
 }

@@ -19,6 +19,8 @@ export const workPath = (...parts: string[]): string => path.join(process.env.WO
 
 export const statusPort = (): number => Number(process.env.STATUS_PORT ?? variable("METRICS_PORT"));
 
+export const formatTime = (time: number): string => new Date(time).toISOString();
+
 export function log(text: string): void {
     process.stderr.write(`${new Date().toISOString()} ${text}\n`);
 }

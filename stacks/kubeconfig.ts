@@ -80,8 +80,8 @@ function kubeconfigs({ kubeconfig }: ProviderSettings, env: NodeJS.ProcessEnv): 
 
 /** On Windows, HOME may be set without being the user's profile. kubectl then uses the first that has the file. */
 function defaultKubeconfig({ HOME }: NodeJS.ProcessEnv): string {
-    const [inHome, inProfile] = [HOME ?? os.homedir(), os.homedir()].map((home) => path.join(home, ".kube/config"));
-    return process.platform === "win32" && !fs.existsSync(inHome!) ? inProfile! : inHome!;
+    const inHome = path.join(HOME ?? os.homedir(), ".kube/config");
+    return process.platform === "win32" && !fs.existsSync(inHome) ? path.join(os.homedir(), ".kube/config") : inHome;
 }
 
 /** `read` may throw, for a missing or unreadable file or a directory. */

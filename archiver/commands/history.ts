@@ -39,10 +39,11 @@ export async function printHistory(encodedKey: string, clusterId: string, since:
         warnOfHole(end, history, Number(since));
         end = await readSegments(history, Number(since), use);
     }
-    await (end !== undefined &&
-        readMembers(clusterId, end, use).catch((error: unknown) =>
+    if (end !== undefined) {
+        await readMembers(clusterId, end, use).catch((error: unknown) =>
             log(`warning: changes after revision ${end} are not listed: ${errorMessage(error)}`),
-        ));
+        );
+    }
 }
 
 /** `until` is the last revision that has no segment. */

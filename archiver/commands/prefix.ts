@@ -45,8 +45,12 @@ async function printDifferences(old: Iterator<PastKey>, current: AsyncIterator<K
                 hasLease: [then, now].some((kv) => kv !== undefined && kv.lease !== "0") || undefined,
             } satisfies Difference);
         }
-        a = then ? await next(old) : a;
-        b = now ? await next(current) : b;
+        if (then) {
+            a = await next(old);
+        }
+        if (now) {
+            b = await next(current);
+        }
     }
 }
 
@@ -108,7 +112,8 @@ function spaceGuard(etcd: Connection, limit: number): (batch: Difference[]) => P
         const growth = batch.reduce((sum, difference) => sum + estimateGrowth(difference), 0);
         if ((await size()) + uncounted + growth > limit) {
             // The size includes a write only after etcd's next commit.
-            uncounted = await sleep(500, 0);
+            await sleep(500);
+            uncounted = 0;
             if ((await size()) + growth > limit) {
                 throw new Error(
                     "the database is nearly full. Free space with etcd-cluster reclaim, or raise quotaBackendBytes",

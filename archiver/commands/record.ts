@@ -74,19 +74,12 @@ export function record(): void {
         ),
         // The notes are renewed before they expire, so that a list of the windows does not have to wait for that.
         repeat(recorder, "list the windows", HOUR, isSettled, () => listOutline(22 * HOUR).then(deleteOldNotes)),
-        // This also runs while uploads and bases fail, because the store may be full.
-        ...(mayDelete
-            ? [
-                  repeat(
-                      recorder,
-                      "delete expired files",
-                      60 * MINUTE,
-                      () => true,
-                      ({ history }) => applyRetention(history, window),
-                  ),
-              ]
-            : []),
     ];
+    if (mayDelete) {
+        // This also runs while uploads and bases fail, because the store may be full.
+        const deleteExpired = ({ history }: Writer) => applyRetention(history, window);
+        troubles.push(repeat(recorder, "delete expired files", HOUR, () => true, deleteExpired));
+    }
     serve(() => {
         const { writer } = recorder;
         const { time = 0, reason = "first" } = writer?.history ?? {};
@@ -101,7 +94,8 @@ export function record(): void {
             backlog: backlog.revisions,
             gap: gaps.filter((gap) => gap !== undefined).sort((a, b) => b.time - a.time)[0],
             problems: troubles.flatMap(({ text }) => text ?? []),
-            ...{ startedAt, verifySeconds },
+            startedAt,
+            verifySeconds,
         };
     });
     process.once("SIGTERM", () => {

@@ -27,7 +27,10 @@ export async function restore(): Promise<void> {
         if ([...archive.backups, ...archive.histories].some(({ revision }) => revision >= 1e14)) {
             recordFact("high-revisions", "yes");
         }
-        const progress = (text: string) => (log(text), recordFact("doing", text));
+        const progress = (text: string) => {
+            log(text);
+            recordFact("doing", text);
+        };
         const caveats = await withPoint(point, progress, saveSnapshot);
         recordFact("backup", [describe(point), warningFor(point) ?? [], caveats].flat().join(". "));
         recordFact("downloaded", "yes");

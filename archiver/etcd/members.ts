@@ -34,7 +34,9 @@ export async function connect(): Promise<Connection> {
             return connection;
         } catch (error) {
             connection?.close();
-            failure = /ENOTFOUND/.test(errorMessage(error)) ? failure : `${url}: ${errorMessage(error)}`;
+            if (!/ENOTFOUND/.test(errorMessage(error))) {
+                failure = `${url}: ${errorMessage(error)}`;
+            }
         }
     }
     throw new Error(`no member serves: ${failure}`);

@@ -69,7 +69,9 @@ export class SnapshotFile {
                 change.events.push(storedEvent(value, key.length > REVISION_BYTES ? revision : undefined));
             }
         }
-        yield* change ? [change] : [];
+        if (change) {
+            yield change;
+        }
     }
 
     /** A small bucket has no page of its own. Its elements then follow its header. */

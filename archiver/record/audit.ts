@@ -82,7 +82,9 @@ export class Audit {
         try {
             const { bases } = await fetchNewest(writer, (history) => {
                 // Without any file, a history has no directory. The recorder uploads this one again.
-                writer.logins = hadLogins && history.logins.length === 0 ? undefined : writer.logins;
+                if (hadLogins && history.logins.length === 0) {
+                    writer.logins = undefined;
+                }
                 return this.withoutResized(history);
             });
             this.newest = bases[0]!;
@@ -123,7 +125,9 @@ export class Audit {
     }
 
     private isNews(text: string): boolean {
-        return !this.reported.has(text) && Boolean(this.reported.add(text));
+        const isNew = !this.reported.has(text);
+        this.reported.add(text);
+        return isNew;
     }
 
     private withoutResized(history: Usable): Usable {
@@ -190,7 +194,10 @@ async function findMissing({ history, start, previous, hour }: Hour, since: numb
         if (last > end) {
             found.push({ history, first: end + 1, last, before, after });
         }
-        [before, end] = after.last > end ? [after, after.last] : [before, end];
+        if (after.last > end) {
+            before = after;
+            end = after.last;
+        }
     }
     // Retention has emptied the previous hour since the pass began.
     const hasExpired = previous !== undefined && earlier.length === 0 && isBefore(previous, since);

@@ -6,10 +6,9 @@ import type { History } from "../catalogue/histories";
 import type { Backup } from "../catalogue/names";
 import { withBase } from "../contents/base";
 import { listHistories } from "../contents/listing";
-import { earliestTime, unpack } from "../contents/segments";
+import { earliestTime, readFirstIntact } from "../contents/segments";
 import { usable } from "../contents/usable";
 import { SnapshotFile } from "../etcd/snapshot-file";
-import { read } from "../store/client";
 import { log, SECOND } from "../support";
 import type { Gap, Missing } from "./audit";
 import { Outbox } from "./outbox";
@@ -45,9 +44,7 @@ export class Backlog {
 
     async addMissing({ history, first, last, before, after }: Missing): Promise<void> {
         // That segment may itself be from a hole, which an interrupted archiver began to fill.
-        const previous = await (before && read(before).then((bytes) => unpack(history, before, bytes)))?.catch(
-            () => {},
-        );
+        const previous = before && (await readFirstIntact(history, [before]).catch(() => undefined));
         const notBefore = previous ? earliestTime(previous.revisions.at(-1)!) : history.time;
         this.holes.push({ history, first, last, notBefore, time: after.time });
     }
@@ -68,7 +65,9 @@ export class Backlog {
                 const snapshot = new SnapshotFile(file);
                 try {
                     this.compacted.set(base.name, snapshot.compactRevision);
-                    await (holds(base) && this.copy(snapshot, hole, base, isUrgent));
+                    if (holds(base)) {
+                        await this.copy(snapshot, hole, base, isUrgent);
+                    }
                 } finally {
                     snapshot.close();
                 }

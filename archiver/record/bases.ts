@@ -48,7 +48,9 @@ export class Bases {
             const { demand } = this;
             await takeBase(writer.history, `archive: ${reason}`);
             this.newest = began;
-            this.demand = this.demand === demand ? undefined : this.demand;
+            if (this.demand === demand) {
+                this.demand = undefined;
+            }
             this.loginsLimit.set(reason === LOGINS_CHANGED ? MINUTE : 0);
             this.skipLimit.set(this.hasSkipped ? MINUTE : 0);
             this.hasSkipped = false;

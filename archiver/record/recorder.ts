@@ -4,12 +4,11 @@ import { setTimeout as sleep } from "timers/promises";
 import { loginsPath, newHistory, REASONS, type Reason } from "../catalogue/histories";
 import type { Moment } from "../catalogue/names";
 import { listHistories, listSince } from "../contents/listing";
-import { earliestTime, TOLERANCE, UNANSWERED, unpack, type Revision } from "../contents/segments";
+import { earliestTime, readFirstIntact, TOLERANCE, UNANSWERED, type Revision } from "../contents/segments";
 import type { Connection } from "../etcd/connection";
 import { fetchAuthRevision, LOGINS_INTERVAL, readLogins } from "../etcd/logins";
 import { connect } from "../etcd/members";
 import { decodeEvent } from "../etcd/messages";
-import { read } from "../store/client";
 import { log, errorMessage, SECOND, Timer, LastError } from "../support";
 import { Backlog } from "./backlog";
 import { Clock } from "./clock";
@@ -180,9 +179,9 @@ export class Recorder {
             const first = previous!.last.revision + 1;
             const last = start.revision;
             log(`skipping to revision ${last}, to spare the members. The next base has the revisions from ${first} on`);
-            this.backlog.holes.push(
-                ...(first <= last ? [{ history, first, last, notBefore: this.currentAt, time: start.time }] : []),
-            );
+            if (first <= last) {
+                this.backlog.holes.push({ history, first, last, notBefore: this.currentAt, time: start.time });
+            }
             writer.logins = previous!.logins;
         }
         this.gap = undefined;
@@ -205,7 +204,9 @@ export class Recorder {
             : (history.bases.at(-1) ?? history);
         const writer = new Writer(history, this.outbox, { revision, time, notBefore: 0, events: [] });
         try {
-            writer.last = segment ? unpack(history, segment, await read(segment)).revisions.at(-1)! : writer.last;
+            if (segment) {
+                writer.last = (await readFirstIntact(history, [segment])).revisions.at(-1)!;
+            }
         } catch (error) {
             // Its key may be gone. The verification then decides whether the history needs a base or has ended.
             log(`cannot read the last segment: ${errorMessage(error)}`);

@@ -110,7 +110,11 @@ export class Writer {
         const leases: Record<string, number> = {};
         for (const [id, ttl] of lookups) {
             leases[id] = await ttl;
-            this.unanswered[leases[id] === UNANSWERED ? "add" : "delete"](id);
+            if (leases[id] === UNANSWERED) {
+                this.unanswered.add(id);
+            } else {
+                this.unanswered.delete(id);
+            }
         }
         const content = await pack({ history: this.history.id, revisions, leases });
         const { revision: last, time } = revisions.at(-1)!;
@@ -131,7 +135,9 @@ export class Writer {
             let ttl = this.leases.get(id);
             if (!ttl) {
                 ttl = fetchTtl(id).finally(() => this.lookups--);
-                await (++this.lookups >= MAX_LOOKUPS && ttl);
+                if (++this.lookups >= MAX_LOOKUPS) {
+                    await ttl;
+                }
             }
             ttls.set(id, ttl);
         }

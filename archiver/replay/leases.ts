@@ -28,10 +28,12 @@ export class Leases {
         for (const step of steps) {
             const ids = new Set(step.events.map(({ kv }) => kv.lease).filter((id) => id !== "0"));
             const regranted = [...ids].filter((id) => isNewTtl(step.ttls[id], granted.get(id) ?? this.ttls.get(id)));
-            if (regranted.length > 0 && ready.length > 0) {
-                break;
+            if (regranted.length > 0) {
+                if (ready.length > 0) {
+                    break;
+                }
+                await this.revokeIfUnused(regranted, pipeline);
             }
-            await (regranted.length > 0 && this.revokeIfUnused(regranted, pipeline));
             for (const id of [...ids].filter((each) => !this.ttls.has(each) && !granted.has(each))) {
                 granted.set(id, step.ttls[id]! > 0 ? step.ttls[id]! : UNKNOWN_TTL);
             }

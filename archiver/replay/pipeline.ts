@@ -41,7 +41,11 @@ export class Pipeline {
         this.socket = net.connect({ host: hostname, port: Number(port), noDelay: true });
         this.socket.on("data", (chunk: Buffer) => this.receive(chunk));
         this.socket.on("error", () => {}).on("close", () => this.waiting.forEach(({ resolve }) => resolve()));
-        this.socket.setTimeout(MINUTE, () => this.waiting.size > 0 && this.close());
+        this.socket.setTimeout(MINUTE, () => {
+            if (this.waiting.size > 0) {
+                this.close();
+            }
+        });
         this.socket.write(
             Buffer.concat([
                 Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"),
@@ -94,8 +98,8 @@ export class Pipeline {
                 break;
             }
             const stream = this.nextStream;
-            this.nextStream = stream + 2;
-            this.window = this.window - PREFIX - request.length;
+            this.nextStream += 2;
+            this.window -= PREFIX + request.length;
             frames.push(...frame(HEADERS, END_HEADERS, stream, headers));
             frames.push(...frame(DATA, END_STREAM, stream, Buffer.of(0), uint32(request.length), request));
             responses.push(new Promise((resolve) => this.waiting.set(stream, { chunks: [], resolve })));

@@ -82,7 +82,9 @@ export class Replayer {
                     );
                 }
                 const bytes = each.events.reduce((sum, event) => sum + event.length, 0);
-                await (wave.takes(bytes) || flush());
+                if (!wave.takes(bytes)) {
+                    await flush();
+                }
                 wave.add(each.revision, events, ttls, bytes);
                 this.bytes += bytes;
             });
@@ -164,7 +166,9 @@ export class Replayer {
             // Only an expiry can undo the previous step.
             this.advance(succeeded ? Number(header.revision) : Infinity);
         } catch (error) {
-            await (/request timed out/.test(errorMessage(error)) && this.findPosition([step]));
+            if (/request timed out/.test(errorMessage(error))) {
+                await this.findPosition([step]);
+            }
             if (this.revision < step.revision) {
                 throw /lease not found/.test(errorMessage(error)) ? new LeaseExpired() : error;
             }

@@ -4,7 +4,7 @@ import { formatPointName, parsePointName, type Moment } from "../catalogue/names
 import { findWindows, type Window } from "../catalogue/windows";
 import type { Archive, Target } from "../contents/archive";
 import { readFirstIntact, TOLERANCE } from "../contents/segments";
-import { errorMessage } from "../support";
+import { errorMessage, formatTime } from "../support";
 
 export interface Point extends Moment {
     history: Contents;
@@ -31,7 +31,7 @@ const pointAt = (history: Contents, { revision, time }: Moment): Point => ({
 
 const offer = (points: Point[]): string =>
     points
-        .map(({ name, time, revision }) => `archive:${name} (${new Date(time).toISOString()}, revision ${revision})`)
+        .map(({ name, time, revision }) => `archive:${name} (${formatTime(time)}, revision ${revision})`)
         .join(" or ");
 
 /** Only a name selects another cluster ID than `clusterId`, because clusters may share a name. In a new stack, the ID is `none`. */
@@ -175,15 +175,13 @@ async function atTime(window: Window, time: number): Promise<Point> {
     }
     const correction = history.corrections.find((each) => time <= each.from);
     if (correction) {
-        const [wrong, right] = [correction.from, correction.to].map((each) => new Date(each).toISOString());
         throw new NotRestorable(
-            `the archiver's clock was set back from ${wrong!} to ${right!}, so the times of its revisions may be too late. Choose a revision, which etcd-cluster history shows. If the clock was still right at your time, choose ${offer([pointAt(history, { revision, time })])}`,
+            `the archiver's clock was set back from ${formatTime(correction.from)} to ${formatTime(correction.to)}, so the times of its revisions may be too late. Choose a revision, which etcd-cluster history shows. If the clock was still right at your time, choose ${offer([pointAt(history, { revision, time })])}`,
         );
     }
     if (next && next.notBefore > 0 && next.notBefore + TOLERANCE < time) {
-        const [since, until] = [next.notBefore, next.time].map((each) => new Date(each).toISOString());
         throw new NotRestorable(
-            `the archiver was not watching from ${since!} to ${until!}, so it does not know when those revisions were written. Choose a revision, a later time, or ${offer([pointAt(history, { revision, time: next.notBefore })])}`,
+            `the archiver was not watching from ${formatTime(next.notBefore)} to ${formatTime(next.time)}, so it does not know when those revisions were written. Choose a revision, a later time, or ${offer([pointAt(history, { revision, time: next.notBefore })])}`,
         );
     }
     return pointAt(history, { revision, time });

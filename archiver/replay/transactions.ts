@@ -36,13 +36,16 @@ export class Wave {
     add(revision: number, events: Event[], ttls: Step["ttls"], bytes: number): void {
         const guard = this.steps.at(-1)?.proof;
         const request = { compare: guard ? [guard] : [], success: toOperations(events) };
-        events.forEach(({ isDelete, kv }) => isDelete || this.putKeys.add(kv.key.toString("latin1")));
+        events.filter(({ isDelete }) => !isDelete).forEach(({ kv }) => this.putKeys.add(kv.key.toString("latin1")));
         const { isDelete, kv } = events.at(-1)!;
         // A key that was put in this wave may have been absent before, too.
         const isProof = !isDelete || !this.putKeys.has(kv.key.toString("latin1"));
         const encoded = isSmall(bytes) ? encode(REQUEST, request) : undefined;
         this.steps.push({
-            ...{ revision, events, ttls, request },
+            revision,
+            events,
+            ttls,
+            request,
             encoded: encoded && encoded.length <= MAX_REQUEST_BYTES ? encoded : undefined,
             proof: isProof ? { target: MOD_REVISION, key: kv.key, modRevision: isDelete ? 0 : revision } : undefined,
         });

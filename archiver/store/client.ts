@@ -27,7 +27,9 @@ export async function* stream<N extends Name>(
         for await (const item of input?.() ?? []) {
             await send(socket, { kind: "item", item });
         }
-        await (input && send(socket, { kind: "end" }));
+        if (input) {
+            await send(socket, { kind: "end" });
+        }
     };
     let inputError: unknown;
     sending().catch((error: unknown) => {
@@ -86,5 +88,7 @@ export function existing({ path }: StoredFile, content?: Buffer): Buffer {
 }
 
 export async function remove(paths: string[]): Promise<void> {
-    await (paths.length > 0 && call("delete", { paths }));
+    if (paths.length > 0) {
+        await call("delete", { paths });
+    }
 }

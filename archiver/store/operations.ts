@@ -103,7 +103,11 @@ async function* get({ paths }: { paths: string[] }, context: Context): AsyncGene
     const files = path.join(context.directory, "files");
     const remote = remoteName("", ...paths);
     const unreadable = new Set<string | undefined>();
-    const onLog = (entry: LogEntry) => void (isUnreadable(entry) && unreadable.add(entry.object));
+    const onLog = (entry: LogEntry) => {
+        if (isUnreadable(entry)) {
+            unreadable.add(entry.object);
+        }
+    };
     for (const key of new Set(paths.map(encryptionKeyId))) {
         const wanted = paths.filter((file) => encryptionKeyId(file) === key).map(withoutKey);
         const sealed = key ? { key, remote } : undefined;
@@ -115,7 +119,9 @@ async function* get({ paths }: { paths: string[] }, context: Context): AsyncGene
             if (others.length === wanted.length) {
                 throw error;
             }
-            await (others.length > 0 && copy(others));
+            if (others.length > 0) {
+                await copy(others);
+            }
         });
     }
     for (const name of paths.map(withoutKey)) {

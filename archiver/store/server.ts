@@ -39,5 +39,7 @@ async function serve(socket: net.Socket): Promise<void> {
     }
     await send(socket, last ?? { kind: "end" }).catch(() => {});
     socket.destroy();
-    await (directory && fs.promises.rm(directory, { recursive: true, force: true, maxRetries: 3 }).catch(() => {}));
+    if (directory) {
+        await fs.promises.rm(directory, { recursive: true, force: true, maxRetries: 3 }).catch(() => {});
+    }
 }

@@ -90,7 +90,9 @@ describe("a replay", () => {
     it("counts requests without an answer only if etcd has applied exactly those", async () => {
         const unanswered = (etcd: Etcd, meanwhile: (requests: object[]) => unknown) =>
             replay(etcd, ["a", "b", "c"], (requests) => (meanwhile(requests), requests.map(() => undefined)));
-        const [slow, deaf, expiring] = [new Etcd(), new Etcd(), new Etcd()];
+        const slow = new Etcd();
+        const deaf = new Etcd();
+        const expiring = new Etcd();
         await unanswered(slow, (requests) => requests.slice(0, 2).forEach((each) => slow.apply(each)));
         await unanswered(deaf, () => {});
         assert.deepEqual([slow.changes.join(""), deaf.changes.join("")], ["abc", "abc"]);
