@@ -27,9 +27,21 @@ export function log(text: string): void {
 
 export const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** A timer on the monotonic clock. It is due until it is first set. */
+/** A `catch` handler that ignores an error whose message matches the pattern, and rethrows any other. */
+export const ignoring = (pattern?: RegExp) => (error: unknown) => {
+    if (!pattern?.test(errorMessage(error))) {
+        throw error;
+    }
+    return undefined;
+};
+
+/** A timer on the monotonic clock. Without a duration, it is due at once. */
 export class Timer {
     private end = 0;
+
+    constructor(milliseconds = 0) {
+        this.set(milliseconds);
+    }
 
     get isDue(): boolean {
         return performance.now() >= this.end;

@@ -4,12 +4,12 @@ import type { Moment } from "../catalogue/names";
 import { HOURS_AT_ONCE } from "../contents/archive";
 import { isBefore, listDirectories, listOverview } from "../contents/listing";
 import { readRevisions, type Revision } from "../contents/segments";
-import { usable } from "../contents/usable";
+import { fetchUsable } from "../contents/usable";
 import { withMember } from "../etcd/members";
 import { decodeEvent } from "../etcd/messages";
 import type { KeyChange } from "../protocol";
 import { Watch } from "../record/watch";
-import { log, errorMessage, SECOND, Timer } from "../support";
+import { log, errorMessage, formatTime, SECOND, Timer } from "../support";
 import { emit } from "./queries";
 
 /** A longer watch would slow the member. */
@@ -20,12 +20,11 @@ type Use = (revision: Omit<Revision, "notBefore">) => Promise<void>;
 
 export async function printHistory(encodedKey: string, clusterId: string, since: string): Promise<void> {
     const key = Buffer.from(encodedKey, "base64");
-    const progress = new Timer();
-    progress.set(PROGRESS_INTERVAL);
+    const progress = new Timer(PROGRESS_INTERVAL);
     const use: Use = async ({ revision, time, events }) => {
         if (progress.isDue) {
             progress.set(PROGRESS_INTERVAL);
-            log(`reading the changes of ${new Date(time).toISOString()}. --since makes this faster`);
+            log(`reading the changes of ${formatTime(time)}. --since makes this faster`);
         }
         // Decoding every event would take several times as long.
         const candidates = events.filter((event) => time >= Number(since) && event.includes(key));
@@ -60,12 +59,12 @@ async function* segmentsSince(history: Contents, since: number): AsyncGenerator<
     const earlier = history.hours.filter((hour) => isBefore(hour, since)).length;
     const reported = new Set<string>();
     for (const hours = history.hours.slice(Math.max(0, earlier - 1)); hours.length > 0;) {
-        const [listed] = await usable([await listDirectories(history, hours.splice(0, HOURS_AT_ONCE))]);
-        for (const flaw of listed!.flaws.filter((each) => !reported.has(each))) {
+        const listed = await fetchUsable(await listDirectories(history, hours.splice(0, HOURS_AT_ONCE)));
+        for (const flaw of listed.flaws.filter((each) => !reported.has(each))) {
             reported.add(flaw);
             log(`warning: in the store, ${flaw}`);
         }
-        yield listed!.segments;
+        yield listed.segments;
     }
 }
 

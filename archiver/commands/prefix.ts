@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "timers/promises";
 import { listAround } from "../contents/archive";
 import type { Connection } from "../etcd/connection";
 import { withMember } from "../etcd/members";
-import { NUL, type KeyValue } from "../etcd/messages";
+import { MOD_REVISION, NUL, type KeyValue } from "../etcd/messages";
 import { estimateGrowth, USABLE_QUOTA, type Applied, type Difference } from "../protocol";
 import { withPastKeys, type PastKey } from "../replay/past-keys";
 import { resolve, parseTarget } from "../replay/target";
@@ -15,8 +15,6 @@ import { emit } from "./queries";
 /** Well below etcd's default limits of 128 operations and 1.5 MiB. */
 const BATCH = { keys: 32, bytes: 512 << 10 };
 const PAGE = { keys: 5000, bytes: 4 << 20 };
-/** The target of a comparison. */
-const MOD_REVISION = 2;
 const IMPOSSIBLE_REVISION = "-1";
 
 /** Prints each key that differs. */

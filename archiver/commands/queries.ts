@@ -9,7 +9,7 @@ import type { ArchiveStatus, ListedPoint, ListedWindow } from "../protocol";
 import { loginsLackedBy } from "../replay/logins";
 import { candidateBases } from "../replay/point";
 import { resolve, parseTarget, warningFor } from "../replay/target";
-import { MINUTE, statusPort } from "../support";
+import { formatTime, MINUTE, statusPort } from "../support";
 
 export async function emit(value: object): Promise<void> {
     if (!process.stdout.write(`${JSON.stringify(value)}\n`)) {
@@ -38,7 +38,7 @@ export async function printWindows(): Promise<void> {
 
 /** A negative `selector` counts milliseconds back from now, on the clock that gave the revisions their times. */
 export async function printPoint(selector: string, clusterId: string): Promise<void> {
-    const absolute = selector.startsWith("-") ? new Date(Date.now() + Number(selector)).toISOString() : selector;
+    const absolute = selector.startsWith("-") ? formatTime(Date.now() + Number(selector)) : selector;
     const point = await resolve(await withStatus(() => listAround(parseTarget(absolute))), absolute, clusterId);
     const { name, revision, time } = point;
     const warnings = [warningFor(point) ?? [], await loginsLackedBy(candidateBases(point)[0]!, point)].flat();

@@ -42,7 +42,9 @@ export function record(): void {
     const hasBase = (writer: Writer) => bases.belongsTo(writer);
     const canUpload = () => outbox.lastError.text === undefined;
     const isProtecting = (writer: Writer) => hasBase(writer) && canUpload();
-    const isSettled = (writer: Writer) => isProtecting(writer) && !outbox.hasPostponed && backlog.holes.length === 0;
+    const isUpToDate = (writer: Writer) => isProtecting(writer) && !outbox.hasPostponed;
+    const isSettled = (writer: Writer) => isUpToDate(writer) && backlog.holes.length === 0;
+    const canFillHole = (writer: Writer) => isUpToDate(writer) && backlog.holes.length > 0;
     const troubles = [
         recorder.lastError,
         outbox.lastError,
@@ -58,20 +60,12 @@ export function record(): void {
                 await backlog.addMissing(missing);
             }
         }),
-        repeat(
-            recorder,
-            "fill in the backlog",
-            SECOND,
-            (writer) => isProtecting(writer) && !outbox.hasPostponed && backlog.holes.length > 0,
-            async (writer) => {
-                if (!(await backlog.fillOne(writer.history, () => !hasBase(recorder.writer!)))) {
-                    // This reports the cause.
-                    await audit
-                        .checkNewest(writer)
-                        .finally(() => (bases.demand ??= { reason: "segments are missing" }));
-                }
-            },
-        ),
+        repeat(recorder, "fill in the backlog", SECOND, canFillHole, async (writer) => {
+            if (!(await backlog.fillOne(writer.history, () => !hasBase(recorder.writer!)))) {
+                // This reports the cause.
+                await audit.checkNewest(writer).finally(() => (bases.demand ??= { reason: "segments are missing" }));
+            }
+        }),
         // The notes are renewed before they expire, so that a list of the windows does not have to wait for that.
         repeat(recorder, "list the windows", HOUR, isSettled, () => listOutline(22 * HOUR).then(deleteOldNotes)),
     ];

@@ -11,7 +11,7 @@ import { exitWithRestore, fact, recordFact } from "../facts";
 import { withPoint, type Rebuilt } from "../replay/point";
 import { resolve, parseTarget, warningFor, type Point } from "../replay/target";
 import { call } from "../store/client";
-import { log, errorMessage, MINUTE, variable, workPath } from "../support";
+import { log, errorMessage, formatTime, MINUTE, variable, workPath } from "../support";
 
 export async function restore(): Promise<void> {
     try {
@@ -42,7 +42,7 @@ export async function restore(): Promise<void> {
 }
 
 const describe = ({ name, revision, time }: Point): string =>
-    `archive:${name}, revision ${revision} at ${new Date(time).toISOString().replace(".000Z", "Z")}`;
+    `archive:${name}, revision ${revision} at ${formatTime(time).replace(".000Z", "Z")}`;
 
 async function confirmedPoint(): Promise<[Archive, Point]> {
     const clusterId = fact("life");

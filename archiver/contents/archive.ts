@@ -5,7 +5,7 @@ import { findWindows } from "../catalogue/windows";
 import { DAY, log } from "../support";
 import { isBefore, listDirectories, listOverview, LOGINS, SKEW } from "./listing";
 import { notedRuns, mergeRuns } from "./outline";
-import { usable, usableAmong } from "./usable";
+import { fetchUsable, usableAmong } from "./usable";
 
 /** How many hours one listing covers. It bounds the memory. */
 export const HOURS_AT_ONCE = 24;
@@ -33,10 +33,10 @@ export async function listAround(target: Target, spares = 0): Promise<Archive> {
     const flaws: string[] = [];
     for (const history of await usableAmong(all, ({ bases }) => basesAround(bases, target, spares))) {
         const hours = hoursFor(history, target);
-        const [listed] = await usable([await listDirectories(history, hours ? [...hours, LOGINS] : [])]);
-        const { segments, logins, listedUpTo } = listed!;
+        const listed = await fetchUsable(await listDirectories(history, hours ? [...hours, LOGINS] : []));
+        const { segments, logins, listedUpTo } = listed;
         histories.push({ ...history, segments, logins, listedUpTo });
-        flaws.push(...history.flaws, ...listed!.flaws);
+        flaws.push(...history.flaws, ...listed.flaws);
     }
     return { histories, backups, flaws: [...new Set(flaws)] };
 }
@@ -73,8 +73,8 @@ export async function listOutline(maxAge = DAY): Promise<Contents[]> {
             }
             runs.push(...mergeRuns((await listDirectories(history, unknown.splice(0, HOURS_AT_ONCE))).segments));
         }
-        const [readable] = await usable([{ ...history, bases: [], segments: runs.sort((a, b) => a.first - b.first) }]);
-        outlines.push({ ...history, segments: readable!.segments });
+        const readable = await fetchUsable({ ...history, bases: [], segments: runs.sort((a, b) => a.first - b.first) });
+        outlines.push({ ...history, segments: readable.segments });
     }
     return usableAmong(outlines, (history) => {
         const ends = new Set(findWindows(history).flatMap(({ from, to }) => [from.time, to.time]));

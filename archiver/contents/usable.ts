@@ -13,7 +13,7 @@ const manifests = new Map<string, Manifest>();
 const backupIdentity = ({ name, sizes }: Backup): string => `${name} ${sizes[0]!}`;
 
 /** The histories without the bases and segments that a restore could not read. */
-export async function usable(histories: Contents[]): Promise<Usable[]> {
+export async function fetchAllUsable(histories: Contents[]): Promise<Usable[]> {
     const keys = ["", ...(await call("keys", undefined))];
     await readManifests(histories.flatMap(({ bases }) => bases).filter((base) => !manifests.has(backupIdentity(base))));
     return histories.map((history) => {
@@ -36,15 +36,17 @@ export async function usable(histories: Contents[]): Promise<Usable[]> {
     });
 }
 
+export const fetchUsable = async (history: Contents): Promise<Usable> => (await fetchAllUsable([history]))[0]!;
+
 /** The same with only the bases that `choose` picks. It reads the other manifests only if one of those is not what its name says. */
 export async function usableAmong(histories: Contents[], choose: (history: Contents) => Backup[]): Promise<Usable[]> {
     const chosen = histories.map((history) => ({ ...history, bases: choose(history) }));
-    const results = await usable(chosen);
+    const results = await fetchAllUsable(chosen);
     const baseRevisions = ({ bases }: Contents) => bases.map(({ revision }) => revision).join();
     for (const [index, result] of results.entries()) {
         if (baseRevisions(result) !== baseRevisions(chosen[index]!)) {
-            const [whole] = await usable([histories[index]!]);
-            results[index] = { ...whole!, bases: choose(whole!) };
+            const whole = await fetchUsable(histories[index]!);
+            results[index] = { ...whole, bases: choose(whole) };
         }
     }
     return results;

@@ -5,13 +5,14 @@
 import { once } from "events";
 import * as http2 from "http2";
 
+import { addPrefix, FrameReader } from "../frames";
 import { SECOND } from "../support";
 import { decode, encode, NUL, messageType, type Method, type Responses } from "./messages";
 
 const CONNECT_TIMEOUT = 2 * SECOND;
 const CALL_TIMEOUT = 10 * SECOND;
 /** A flag for compression, and the message's length. */
-const PREFIX_BYTES = 5;
+export const PREFIX_BYTES = 5;
 const WINDOW_BYTES = 1 << 20;
 const NEEDS_LOGIN = /invalid auth token|user name is empty|revision of auth store is old/;
 
@@ -102,7 +103,7 @@ export class Connection {
             async *[Symbol.asyncIterator]() {
                 for await (const chunk of stream) {
                     yield* reader.add(chunk as Buffer);
-                    if (reader.needed > maxBytes) {
+                    if (reader.frames.needed > maxBytes) {
                         throw new TooLarge();
                     }
                 }
@@ -142,19 +143,12 @@ export class Connection {
     }
 }
 
-function encodeFrame(method: Method, request: object): Buffer {
-    const message = encode(messageType(method, "Request"), request);
-    const prefix = Buffer.alloc(PREFIX_BYTES);
-    prefix.writeUInt32BE(message.length, 1);
-    return Buffer.concat([prefix, message]);
-}
+const encodeFrame = (method: Method, request: object): Buffer =>
+    addPrefix(PREFIX_BYTES, encode(messageType(method, "Request"), request));
 
 /** Splits a response into messages, and notes its status. */
 class Reader<M extends Method> {
-    /** The size of the next message, as far as it is known. */
-    needed = PREFIX_BYTES;
-    private chunks: Buffer[] = [];
-    private length = 0;
+    readonly frames = new FrameReader(PREFIX_BYTES);
     private status: http2.IncomingHttpHeaders = {};
 
     constructor(
@@ -172,23 +166,6 @@ class Reader<M extends Method> {
     }
 
     add(chunk: Buffer): Responses[M][] {
-        this.chunks.push(chunk);
-        this.length += chunk.length;
-        if (this.length < this.needed) {
-            return [];
-        }
-        const messages: Responses[M][] = [];
-        let rest = Buffer.concat(this.chunks);
-        for (;;) {
-            this.needed = PREFIX_BYTES + (rest.length < PREFIX_BYTES ? 0 : rest.readUInt32BE(1));
-            if (rest.length < this.needed) {
-                break;
-            }
-            messages.push(decode(messageType(this.method, "Response"), rest.subarray(PREFIX_BYTES, this.needed)));
-            rest = rest.subarray(this.needed);
-        }
-        this.chunks = [rest];
-        this.length = rest.length;
-        return messages;
+        return this.frames.add(chunk).map((bytes) => decode(messageType(this.method, "Response"), bytes));
     }
 }

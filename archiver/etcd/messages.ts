@@ -138,3 +138,5 @@ export const decodeLease = (bytes: Buffer): { id: string; ttl: string } =>
 
 /** As a key it is the first one, and as the end of a range it is unbounded. */
 export const NUL = Buffer.from([0]);
+/** The `target` of a transaction's comparison that checks a key's mod revision. */
+export const MOD_REVISION = 2;

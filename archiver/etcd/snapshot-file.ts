@@ -109,4 +109,13 @@ export class SnapshotFile {
     }
 }
 
+export async function withSnapshot<T>(file: string, work: (snapshot: SnapshotFile) => T | Promise<T>): Promise<T> {
+    const snapshot = new SnapshotFile(file);
+    try {
+        return await work(snapshot);
+    } finally {
+        snapshot.close();
+    }
+}
+
 const decodeRevision = (key: Buffer): number => Number(key.readBigInt64BE(0));

@@ -5,7 +5,7 @@
 import { damagePath, endOfRun, hourStamp, type Contents, type History, type Segment } from "../catalogue/histories";
 import { byAge, type Backup } from "../catalogue/names";
 import { isBefore, listHistories, listHours, listDirectories, listSince } from "../contents/listing";
-import { usable, type Usable } from "../contents/usable";
+import { fetchAllUsable, fetchUsable, type Usable } from "../contents/usable";
 import { DAY, HOUR, log, MINUTE } from "../support";
 import type { Outbox } from "./outbox";
 import { basesToKeep } from "./retention";
@@ -44,10 +44,8 @@ interface Hour {
 export async function fetchNewest(writer: Writer, check = (history: Usable) => history): Promise<Usable> {
     const { history, stored } = writer;
     const base = (await listHistories(history.clusterId)).find(({ id }) => id === history.id)?.bases.at(-1);
-    const [listed] = await usable([
-        { ...(await listSince(history, base?.time ?? Date.now())), bases: base ? [base] : [] },
-    ]);
-    const found = check(listed!);
+    const listed = await listSince(history, base?.time ?? Date.now());
+    const found = check(await fetchUsable({ ...listed, bases: base ? [base] : [] }));
     if (!found.bases[0]) {
         throw new Lost(found.flaws[0] ?? `the store has no base of history ${history.id}`);
     }
@@ -139,7 +137,7 @@ export class Audit {
 
     /** Returns the histories that reach into the window, with the bases that it needs. */
     private async checkBases(clusterId: string): Promise<Contents[]> {
-        const histories = await usable(await listHistories(clusterId));
+        const histories = await fetchAllUsable(await listHistories(clusterId));
         // By then, another archiver's retention may have run.
         const soon = Date.now() + 10 * MINUTE;
         const needed = (all: Contents[]) =>
@@ -185,7 +183,7 @@ function withNews(known: Contents, current: Contents[]): Contents {
 async function findMissing({ history, start, previous, hour }: Hour, since: number): Promise<Missing[]> {
     const earlier = previous === undefined ? [] : (await listDirectories(history, [previous])).segments;
     const listed = await listDirectories(history, [hour]);
-    const readable = new Set((await usable([listed]))[0]!.segments);
+    const readable = new Set((await fetchUsable(listed)).segments);
     let before = earlier.sort((a, b) => a.last - b.last).at(-1);
     let end = Math.max(start.revision, before?.last ?? 0);
     const found: Missing[] = [];

@@ -7,8 +7,8 @@ import type { Backup } from "../catalogue/names";
 import { withBase } from "../contents/base";
 import { listHistories } from "../contents/listing";
 import { earliestTime, readFirstIntact } from "../contents/segments";
-import { usable } from "../contents/usable";
-import { SnapshotFile } from "../etcd/snapshot-file";
+import { fetchAllUsable } from "../contents/usable";
+import { withSnapshot, type SnapshotFile } from "../etcd/snapshot-file";
 import { log, SECOND } from "../support";
 import type { Gap, Missing } from "./audit";
 import { Outbox } from "./outbox";
@@ -55,23 +55,20 @@ export class Backlog {
      */
     async fillOne(current: History, isUrgent: () => boolean): Promise<boolean> {
         const hole = this.holes[0]!;
-        const histories = await usable(
+        const histories = await fetchAllUsable(
             (await listHistories(hole.history.clusterId)).filter(({ id }) => id === hole.history.id),
         );
         const base = histories[0]?.bases.find(({ revision }) => revision >= hole.last);
         const holds = ({ name }: Backup) => (this.compacted.get(name) ?? 0) < hole.first;
         if (base && holds(base)) {
-            await withBase(base, async (file) => {
-                const snapshot = new SnapshotFile(file);
-                try {
+            await withBase(base, (file) =>
+                withSnapshot(file, async (snapshot) => {
                     this.compacted.set(base.name, snapshot.compactRevision);
                     if (holds(base)) {
                         await this.copy(snapshot, hole, base, isUrgent);
                     }
-                } finally {
-                    snapshot.close();
-                }
-            });
+                }),
+            );
         }
         if (hole.first <= hole.last) {
             if (isUrgent() || (!base && hole.history.id === current.id)) {

@@ -3,7 +3,7 @@ import { replayWork, type History } from "../catalogue/histories";
 import { listHistories } from "../contents/listing";
 import { call } from "../store/client";
 import { inDirectory, runStep } from "../store/scripts";
-import { DAY, log, MINUTE, SECOND, Timer } from "../support";
+import { DAY, formatTime, log, MINUTE, SECOND, Timer } from "../support";
 import { Lost, fetchNewest } from "./audit";
 import type { Writer } from "./writer";
 
@@ -100,7 +100,7 @@ const takeBase = ({ id, clusterId }: History, reason: string): Promise<void> =>
     inDirectory(async (directory) => {
         // The names order the bases, so they must not go back with the clock.
         const previous = (await listHistories(clusterId)).find((history) => history.id === id)?.bases.at(-1)?.time ?? 0;
-        const taken = previous > Date.now() ? new Date(previous + SECOND).toISOString().replace(".000", "") : "";
+        const taken = previous > Date.now() ? formatTime(previous + SECOND).replace(".000", "") : "";
         const env = { POD_UID: id, REASON: reason, TAKEN: taken };
         await runStep("save", directory, env);
         await call("step", { step: "copy", directory });

@@ -1,7 +1,7 @@
 /** The times that the archiver gives to revisions. They must never decrease, because they order the files in the store. */
 import { correctionPath, type ClockCorrection, type History } from "../catalogue/histories";
 import { TOLERANCE } from "../contents/segments";
-import { log, MINUTE } from "../support";
+import { formatTime, log, MINUTE } from "../support";
 import type { Outbox } from "./outbox";
 
 export class Clock {
@@ -31,7 +31,7 @@ export class Clock {
     recordCorrection(history: History, outbox: Outbox): void {
         if (this.now() > Date.now() + MINUTE && this.correction && this.recordedIn !== history) {
             this.recordedIn = history;
-            log(`the clock was set back from ${new Date(this.latest).toISOString()}. Until then, restore by revision`);
+            log(`the clock was set back from ${formatTime(this.latest)}. Until then, restore by revision`);
             outbox.add(correctionPath(history, this.correction), Buffer.from("set back\n"), Date.now());
         }
     }

@@ -2,15 +2,8 @@
 import type { ArchiveStatus } from "../protocol";
 import { SECOND, variable } from "../support";
 
-export function formatMetrics({
-    lagSeconds,
-    revision,
-    hasBase,
-    verified,
-    gap,
-    startedAt,
-    verifySeconds,
-}: ArchiveStatus): string {
+export function formatMetrics(status: ArchiveStatus): string {
+    const { lagSeconds, revision, hasBase, verified, gap, startedAt, verifySeconds } = status;
     const gauges: [string, number, string][] = [
         ["lag_seconds", lagSeconds, "Age of the oldest write that may not be in the store."],
         ["revision", revision ?? 0, "Newest revision that the archiver has seen."],

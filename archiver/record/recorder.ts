@@ -104,12 +104,8 @@ export class Recorder {
                 this.lastError.clear();
                 const time = this.clock.now();
                 const since = this.clock.inPast(this.currentAt);
-                const each = {
-                    revision,
-                    events,
-                    time,
-                    notBefore: isCatchingUp || time - since > TOLERANCE ? since : 0,
-                };
+                const notBefore = isCatchingUp || time - since > TOLERANCE ? since : 0;
+                const each = { revision, events, time, notBefore };
                 if (this.gap || this.outbox.isFull) {
                     return;
                 } else if (revision === writer.last.revision + 1) {
@@ -132,8 +128,7 @@ export class Recorder {
 
     /** Outlasts an election, and a change of members. After that, the segment must not wait any longer. */
     private async fetchLeaseTtl(id: string): Promise<number> {
-        const patience = new Timer();
-        for (patience.set(LOOKUP_PATIENCE); !patience.isDue; await sleep(200)) {
+        for (const timeout = new Timer(LOOKUP_PATIENCE); !timeout.isDue; await sleep(200)) {
             const answer = await this.etcd?.call("Lease/LeaseTimeToLive", { id }, 3 * SECOND).catch(() => undefined);
             if (answer) {
                 return Number(answer.grantedTtl);

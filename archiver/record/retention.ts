@@ -4,7 +4,7 @@ import { join } from "path";
 import { endOfRun, type Contents, type History } from "../catalogue/histories";
 import type { Backup } from "../catalogue/names";
 import { isBefore, listHistories, listHours, listDirectories, LOGINS } from "../contents/listing";
-import { usable, type Usable } from "../contents/usable";
+import { fetchUsable } from "../contents/usable";
 import { list, remove } from "../store/client";
 import { DAY, HOUR, log, SECOND } from "../support";
 
@@ -12,7 +12,7 @@ import { DAY, HOUR, log, SECOND } from "../support";
 async function isNeeded(base: Backup, previous: Backup, history: History, hours: string[]): Promise<boolean> {
     // The segment with the base's last revision may end in a later hour.
     const near = hours.filter((hour) => !isBefore(hour, previous.time)).slice(0, 3);
-    const [{ segments, logins }] = (await usable([await listDirectories(history, [...near, LOGINS])])) as [Usable];
+    const { segments, logins } = await fetchUsable(await listDirectories(history, [...near, LOGINS]));
     return (
         logins.some(({ time }) => previous.time < time && time <= base.time + SECOND) ||
         endOfRun(segments, previous.revision) < base.revision
@@ -45,7 +45,7 @@ export async function applyRetention(current: History, window: number, now = Dat
             await removeAll(history, history.bases, [...hours, LOGINS, ""]);
             continue;
         }
-        const [{ bases }] = (await usable([history])) as [Usable];
+        const { bases } = await fetchUsable(history);
         const kept = basesToKeep(bases, now, window);
         for (const base of bases.filter((each) => each.time > kept[0]!.time && !kept.includes(each))) {
             const index = kept.filter(({ time }) => time <= base.time).length;

@@ -7,7 +7,7 @@
 import { TooLarge, type Connection } from "../etcd/connection";
 import { decodeEvent, NUL } from "../etcd/messages";
 import type { Change } from "../etcd/snapshot-file";
-import { errorMessage, MINUTE, SECOND, Timer } from "../support";
+import { ignoring, MINUTE, SECOND, Timer } from "../support";
 
 const MAX_UNFRAGMENTED = { revisions: 16, bytes: 32 << 20 };
 /** A quiet watch, a dead one and one on a lagging member look alike, so the quorum is asked for its revision. */
@@ -111,14 +111,9 @@ export class Watch {
     /** A member answers only once it has all that the quorum has, so one that lags fails this. */
     private async probe(): Promise<void> {
         const time = Date.now();
-        const late = new Timer();
-        late.set(PATIENCE.slow);
-        const position = await this.etcd.position(PROBE.timeout).catch((error: unknown) => {
-            // A running watch outlasts the minute in which a rotated password has not reached this pod.
-            if (!/authentication failed/.test(errorMessage(error))) {
-                throw error;
-            }
-        });
+        const late = new Timer(PATIENCE.slow);
+        // A running watch outlasts the minute in which a rotated password has not reached this pod.
+        const position = await this.etcd.position(PROBE.timeout).catch(ignoring(/authentication failed/));
         if (!this.goal || this.goal.revision === undefined || (position && position.revision <= this.last)) {
             this.goal = { time, revision: position?.revision, late };
         }

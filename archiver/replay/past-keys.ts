@@ -7,7 +7,7 @@ import * as fs from "fs";
 import { withBase } from "../contents/base";
 import { readRevisions } from "../contents/segments";
 import { decodeEvent, type KeyValue } from "../etcd/messages";
-import { SnapshotFile } from "../etcd/snapshot-file";
+import { withSnapshot, type SnapshotFile } from "../etcd/snapshot-file";
 import { inDirectory } from "../store/scripts";
 import { fromFirstBase, reporting, type Progress } from "./point";
 import type { Point } from "./target";
@@ -26,7 +26,7 @@ export const withPastKeys = <T>(
     inDirectory(async (directory) => {
         const keys = new Keys(`${directory}/values`, prefix);
         const { start: from } = await fromFirstBase(point, progress, (base) =>
-            withBase(base, (file) => Promise.resolve(keys.load(file, point.revision))),
+            withBase(base, (file) => withSnapshot(file, (snapshot) => keys.load(snapshot, point.revision))),
         );
         const report = reporting(point, progress);
         await readRevisions(point.history, point.history.segments, { from, to: point.revision }, (each) => {
@@ -50,19 +50,14 @@ export class Keys {
         this.descriptor = fs.openSync(file, "w+");
     }
 
-    load(file: string, revision: number): void {
-        const snapshot = new SnapshotFile(file);
+    load(snapshot: SnapshotFile, revision: number): void {
         this.entries.clear();
         this.live = 0;
-        try {
-            if (snapshot.compactRevision > revision) {
-                throw new Error(`the base is already past revision ${revision}. Choose a later one`);
-            }
-            for (const { events } of snapshot.changes(0, revision, this.prefix)) {
-                this.apply(events);
-            }
-        } finally {
-            snapshot.close();
+        if (snapshot.compactRevision > revision) {
+            throw new Error(`the base is already past revision ${revision}. Choose a later one`);
+        }
+        for (const { events } of snapshot.changes(0, revision, this.prefix)) {
+            this.apply(events);
         }
     }
 

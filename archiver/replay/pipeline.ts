@@ -4,9 +4,9 @@
  */
 import * as net from "net";
 
-import type { Connection } from "../etcd/connection";
+import { PREFIX_BYTES, type Connection } from "../etcd/connection";
 import { decode, encode, messageType, type Method, type Responses } from "../etcd/messages";
-import { errorMessage, MINUTE } from "../support";
+import { ignoring, MINUTE } from "../support";
 
 const DATA = 0;
 const HEADERS = 1;
@@ -18,11 +18,9 @@ const END_STREAM = 1;
 const ACK = 1;
 const END_HEADERS = 4;
 const FRAME_HEADER = 9;
-/** gRPC's flag for compression, and the message's length. */
-const PREFIX = 5;
 
 /** A request must fit into one frame. */
-export const MAX_REQUEST_BYTES = 16_384 - PREFIX;
+export const MAX_REQUEST_BYTES = 16_384 - PREFIX_BYTES;
 
 const IN_FLIGHT = 256;
 /** The setting INITIAL_WINDOW_SIZE at its maximum. The list of a lease's keys can be long. */
@@ -68,13 +66,7 @@ export class Pipeline {
         harmless?: RegExp,
     ): Promise<(Responses[M] | undefined)[]> {
         const responses: (Responses[M] | undefined)[] = [];
-        const callNext = () =>
-            this.etcd.call(method, requests[responses.length], MINUTE).catch((error: unknown) => {
-                if (!harmless?.test(errorMessage(error))) {
-                    throw error;
-                }
-                return undefined;
-            });
+        const callNext = () => this.etcd.call(method, requests[responses.length], MINUTE).catch(ignoring(harmless));
         while (responses.length < requests.length) {
             const next = requests.slice(responses.length, responses.length + IN_FLIGHT);
             const sent = await this.send(
@@ -94,12 +86,12 @@ export class Pipeline {
         const frames: Buffer[] = [];
         const responses: Promise<Buffer | undefined>[] = [];
         for (const request of requests) {
-            if (this.socket.destroyed || PREFIX + request.length > this.window) {
+            if (this.socket.destroyed || PREFIX_BYTES + request.length > this.window) {
                 break;
             }
             const stream = this.nextStream;
             this.nextStream += 2;
-            this.window -= PREFIX + request.length;
+            this.window -= PREFIX_BYTES + request.length;
             frames.push(...frame(HEADERS, END_HEADERS, stream, headers));
             frames.push(...frame(DATA, END_STREAM, stream, Buffer.of(0), uint32(request.length), request));
             responses.push(new Promise((resolve) => this.waiting.set(stream, { chunks: [], resolve })));
@@ -125,7 +117,7 @@ export class Pipeline {
             } else if (type === RESET || (type === HEADERS && flags & END_STREAM)) {
                 // etcd answers an error with headers alone.
                 const isAnswered = type === HEADERS && call !== undefined && call.chunks.length > 0;
-                call?.resolve(isAnswered ? Buffer.concat(call.chunks).subarray(PREFIX) : undefined);
+                call?.resolve(isAnswered ? Buffer.concat(call.chunks).subarray(PREFIX_BYTES) : undefined);
                 this.waiting.delete(stream);
             } else if ((type === SETTINGS || type === PING) && !(flags & ACK)) {
                 this.socket.write(Buffer.concat(frame(type, ACK, 0, ...(type === PING ? [payload] : []))));

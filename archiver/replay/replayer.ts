@@ -5,7 +5,7 @@ import type { History, Segment } from "../catalogue/histories";
 import { BrokenSegment, Damage, readFirstIntact, readRevisions, UNANSWERED } from "../contents/segments";
 import type { Connection } from "../etcd/connection";
 import { decodeEvent } from "../etcd/messages";
-import { errorMessage, MINUTE, SECOND, Timer } from "../support";
+import { errorMessage, ignoring, MINUTE, SECOND, Timer } from "../support";
 import type { Leases } from "./leases";
 import { Pipeline } from "./pipeline";
 import { Wave, type Step } from "./transactions";
@@ -98,11 +98,9 @@ export class Replayer {
     /** Does nothing if the revision is already compacted. */
     async compact(revision: number): Promise<void> {
         if (revision > 0) {
-            await this.etcd.call("KV/Compact", { revision, physical: true }, TIMEOUT).catch((error: unknown) => {
-                if (!/has been compacted/.test(errorMessage(error))) {
-                    throw error;
-                }
-            });
+            await this.etcd
+                .call("KV/Compact", { revision, physical: true }, TIMEOUT)
+                .catch(ignoring(/has been compacted/));
         }
     }
 
@@ -197,12 +195,11 @@ export class Replayer {
 
     /** etcd gives up on a request after seven seconds, but still applies it. A read is answered once it has. */
     private async settledRevision(): Promise<number> {
-        const patience = new Timer();
-        for (patience.set(TIMEOUT); ; await sleep(SECOND)) {
+        for (const timeout = new Timer(TIMEOUT); ; await sleep(SECOND)) {
             try {
                 return (await this.etcd.position()).revision;
             } catch (error) {
-                if (this.etcd.isClosed || patience.isDue) {
+                if (this.etcd.isClosed || timeout.isDue) {
                     throw error;
                 }
             }

@@ -12,7 +12,7 @@ import type { Backup } from "../catalogue/names";
 import { withBase } from "../contents/base";
 import { Connection } from "../etcd/connection";
 import { fetchAuthRevision } from "../etcd/logins";
-import { SnapshotFile } from "../etcd/snapshot-file";
+import { withSnapshot } from "../etcd/snapshot-file";
 import { errorMessage, MINUTE, Timer } from "../support";
 import { Leases } from "./leases";
 import { renewAllLeases } from "./renewal";
@@ -43,12 +43,7 @@ export const restoreBase = (base: Backup, target: string): Promise<Leases> =>
         await promisify(execFile)("etcdutl", ["snapshot", "restore", file, ...flags]).catch((error: unknown) => {
             throw new Error(`cannot restore base ${base.name}: ${errorMessage(error).trim().split("\n").at(-1)!}`);
         });
-        const snapshot = new SnapshotFile(file);
-        try {
-            return new Leases(snapshot.leases);
-        } finally {
-            snapshot.close();
-        }
+        return withSnapshot(file, ({ leases }) => new Leases(leases));
     });
 
 /** Runs `work` as root, and stops etcd cleanly, so that it can start again from that directory. */
@@ -117,8 +112,8 @@ function launch(directory: string, url: string, peerUrl: string, key: string, mo
 }
 
 async function connectWhenReady(child: ChildProcess, url: string, key: string, directory: string): Promise<Connection> {
-    const timeout = new Timer();
-    for (timeout.set(10 * MINUTE); child.exitCode === null && !child.signalCode && !timeout.isDue; await sleep(50)) {
+    const timeout = new Timer(10 * MINUTE);
+    for (; child.exitCode === null && !child.signalCode && !timeout.isDue; await sleep(50)) {
         const revision = await authRevisionAt(url, key).catch(() => undefined);
         if (revision !== undefined) {
             return Connection.open(url, () => Promise.resolve(rootToken(key, revision)));

@@ -1,10 +1,9 @@
 /** Turns revisions into transactions that can be in flight together. */
-import { encode, NUL, messageType, type Event } from "../etcd/messages";
+import { encode, MOD_REVISION, NUL, messageType, type Event } from "../etcd/messages";
 import { MAX_REQUEST_BYTES } from "./pipeline";
 
 /** etcd sends a pipeline's requests to Raft in nearly their order, so about one in a hundred must be sent again. */
 const MAX_WAVE = 256;
-const MOD_REVISION = 2;
 const REQUEST = messageType("KV/Txn", "Request");
 
 export interface Step {

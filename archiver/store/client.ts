@@ -13,12 +13,12 @@ type Name = keyof typeof OPERATIONS;
 type ResultOf<N extends Name> = ReturnType<(typeof OPERATIONS)[N]> extends AsyncIterable<infer T> ? T : never;
 type RequestOf<N extends Name> = Parameters<(typeof OPERATIONS)[N]>[0];
 
-/** Calls a function of operations.ts, and yields its results as they arrive. */
-export async function* stream<N extends Name>(
+/** Runs a function of operations.ts in the courier, and returns its results. */
+export async function call<N extends Name>(
     operation: N,
     request: RequestOf<N>,
     input?: () => AsyncIterable<Buffer>,
-): AsyncGenerator<ResultOf<N>> {
+): Promise<ResultOf<N>[]> {
     const socket = await connect(operation === "stop" ? 0 : 10 * MINUTE);
     // Longer than any operation's own timeout.
     socket.on("error", () => {}).setTimeout(HOUR + MINUTE, () => socket.destroy());
@@ -37,7 +37,11 @@ export async function* stream<N extends Name>(
         socket.destroy();
     });
     try {
-        yield* receiveItems<ResultOf<N>>(receiveMessages(socket));
+        const results: ResultOf<N>[] = [];
+        for await (const result of receiveItems<ResultOf<N>>(receiveMessages(socket))) {
+            results.push(result);
+        }
+        return results;
     } catch (error) {
         throw inputError ?? error;
     } finally {
@@ -45,19 +49,9 @@ export async function* stream<N extends Name>(
     }
 }
 
-/** Like `stream`, but returns all results at once. */
-export async function call<N extends Name>(...args: Parameters<typeof stream<N>>): Promise<ResultOf<N>[]> {
-    const results: ResultOf<N>[] = [];
-    for await (const result of stream(...args)) {
-        results.push(result);
-    }
-    return results;
-}
-
 /** The other container may still be starting. */
-async function connect(patience: number): Promise<net.Socket> {
-    const timeout = new Timer();
-    for (timeout.set(patience); ; await sleep(100)) {
+async function connect(milliseconds: number): Promise<net.Socket> {
+    for (const timeout = new Timer(milliseconds); ; await sleep(100)) {
         const socket = net.connect(socketPath());
         if (await once(socket, "connect").catch(() => undefined)) {
             return socket;
@@ -76,9 +70,7 @@ export const upload = (file: string, target: string, options?: Omit<Upload, "tar
 export const download = async (files: { path: string }[]): Promise<(Buffer | undefined)[]> =>
     files.length === 0 ? [] : call("get", { paths: files.map(({ path }) => path) });
 
-export async function read(file: StoredFile): Promise<Buffer> {
-    return existing(file, (await download([file]))[0]);
-}
+export const read = async (file: StoredFile): Promise<Buffer> => existing(file, (await download([file]))[0]);
 
 export function existing({ path }: StoredFile, content?: Buffer): Buffer {
     if (!content) {

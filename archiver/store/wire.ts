@@ -2,6 +2,7 @@
 import type { Socket } from "net";
 import * as v8 from "v8";
 
+import { addPrefix, FrameReader } from "../frames";
 import { workPath } from "../support";
 
 export const socketPath = (): string => workPath("courier", "socket");
@@ -27,30 +28,15 @@ const LENGTH_BYTES = 4;
 
 /** Resolves once the socket has taken the message, so a slow reader slows the writer. */
 export function send(socket: Socket, message: Message): Promise<void> {
-    const length = Buffer.alloc(LENGTH_BYTES);
-    const bytes = v8.serialize(message);
-    length.writeUInt32BE(bytes.length);
-    return new Promise((resolve, reject) =>
-        socket.write(Buffer.concat([length, bytes]), (error) => (error ? reject(error) : resolve())),
-    );
+    const frame = addPrefix(LENGTH_BYTES, v8.serialize(message));
+    return new Promise((resolve, reject) => socket.write(frame, (error) => (error ? reject(error) : resolve())));
 }
 
 export async function* receiveMessages(socket: Socket): AsyncGenerator<Message> {
-    let chunks: Buffer[] = [];
-    let length = 0;
-    let needed = LENGTH_BYTES;
+    const frames = new FrameReader(LENGTH_BYTES);
     for await (const chunk of socket as AsyncIterable<Buffer>) {
-        chunks.push(chunk);
-        for (length += chunk.length; length >= needed;) {
-            const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
-            chunks = [bytes];
-            needed = LENGTH_BYTES + bytes.readUInt32BE();
-            if (length >= needed) {
-                yield v8.deserialize(bytes.subarray(LENGTH_BYTES, needed)) as Message;
-                chunks = [bytes.subarray(needed)];
-                length = length - needed;
-                needed = LENGTH_BYTES;
-            }
+        for (const bytes of frames.add(chunk)) {
+            yield v8.deserialize(bytes) as Message;
         }
     }
 }

@@ -45,28 +45,31 @@ export function workloadOf(type: string, props: Properties): Workload | undefine
 }
 
 /** All containers of a workload, including init containers. */
-export function containersOf(workload: Workload): Container[] {
+export function containersOf(workload: Workload = {}): Container[] {
     const template = workload.template ?? workload.spec?.template ?? workload.spec?.jobTemplate?.spec?.template;
     const spec = template?.spec ?? workload.spec;
     return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
 }
 
+export const hasVariable = (workload: Workload, variable: string): boolean =>
+    containersOf(workload).some(({ env }) => env?.some(({ name }) => name === variable));
+
 export const isStatefulSet = (type: string) => type === "kubernetes:apps/v1:StatefulSet";
 export const isDisruptionBudget = (type: string) => type === "kubernetes:policy/v1:PodDisruptionBudget";
 
+const namespaceOf = ({ metadata }: Workload): string => metadata?.namespace ?? "default";
+
 /** Whether the PodDisruptionBudget selects the StatefulSet's pods. */
 export function covers(budget: Properties, set: Workload): boolean {
-    const { metadata, spec } = budget as Workload;
-    const selector = Object.entries(spec?.selector?.matchLabels ?? {});
+    const selector = Object.entries((budget as Workload).spec?.selector?.matchLabels ?? {});
     const labels = set.spec?.template?.metadata?.labels ?? {};
-    const sameNamespace = (metadata?.namespace ?? "default") === (set.metadata?.namespace ?? "default");
+    const sameNamespace = namespaceOf(budget) === namespaceOf(set);
     return sameNamespace && selector.length > 0 && selector.every(([name, value]) => labels[name] === value);
 }
 
 /** Whether the CronJob is the backup CronJob of this StatefulSet. */
 export function backsUp(cronJob: Properties, set: Workload): boolean {
-    const { metadata } = cronJob as Workload;
-    const sameNamespace = (metadata?.namespace ?? "default") === (set.metadata?.namespace ?? "default");
-    const { app, "k8s-app": cluster } = metadata?.labels ?? {};
+    const sameNamespace = namespaceOf(cronJob) === namespaceOf(set);
+    const { app, "k8s-app": cluster } = (cronJob as Workload).metadata?.labels ?? {};
     return sameNamespace && app === "etcd-backup" && cluster === set.metadata?.labels?.["k8s-app"];
 }

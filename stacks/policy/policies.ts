@@ -6,6 +6,7 @@ import { isRestricted } from "../../components/etcd-cluster/network/load-balance
 import {
     containersOf,
     covers,
+    hasVariable,
     isDisruptionBudget,
     isStatefulSet,
     backsUp,
@@ -34,8 +35,7 @@ const noPlainTextSecrets: ResourceValidationPolicy = {
     name: "no-plain-text-secrets",
     description: "Passwords and keys come from Secrets, never from plain environment variables or ConfigMaps.",
     validateResource: ({ type, props }, reportViolation) => {
-        const workload = workloadOf(type, props);
-        for (const { name, env = [] } of workload ? containersOf(workload) : []) {
+        for (const { name, env = [] } of containersOf(workloadOf(type, props))) {
             for (const variable of env) {
                 const named = SECRET_NAME.test(variable.name) && !NO_SECRETS.includes(variable.name);
                 if (named && variable.value !== undefined) {
@@ -58,8 +58,7 @@ const imagesPinned: ResourceValidationPolicy = {
     name: "images-pinned",
     description: "Every image has a digest or a tag other than latest, so that a restarted pod runs what was tested.",
     validateResource: ({ type, props }, reportViolation) => {
-        const workload = workloadOf(type, props);
-        for (const { name, image } of workload ? containersOf(workload) : []) {
+        for (const { name, image } of containersOf(workloadOf(type, props))) {
             if (image !== undefined && !PINNED.test(image)) {
                 reportViolation(
                     `container ${name}: image ${image} is not pinned; use a digest or a tag other than latest`,
@@ -123,7 +122,7 @@ const authInProduction: ResourceValidationPolicy = {
     configSchema: PRODUCTION,
     validateResource: (args, reportViolation) => {
         const set = productionSetOf(args);
-        if (set && containersOf(set).some(({ env }) => env?.some(({ name }) => name === "AUTH"))) {
+        if (set && hasVariable(set, "AUTH")) {
             reportViolation("auth is false; in production, unset it and give each application a login in clients");
         }
     },
@@ -135,12 +134,8 @@ const tlsInProduction: ResourceValidationPolicy = {
     configSchema: PRODUCTION,
     validateResource: (args, reportViolation) => {
         const set = productionSetOf(args);
-        if (!set) {
-            return;
-        }
         // The scripts derive etcd's TLS flags from this variable.
-        const usesTls = containersOf(set).some(({ env }) => env?.some(({ name }) => name === "TLS_DIR"));
-        if (!usesTls) {
+        if (set && !hasVariable(set, "TLS_DIR")) {
             reportViolation("tls is off; in production, use generated, secret or cert-manager");
         }
     },
@@ -170,7 +165,7 @@ const resourcesSet: ResourceValidationPolicy = {
         "Every container has CPU and memory requests and a memory limit, so that quotas admit it and nodes are shared fairly.",
     validateResource: ({ type, props }, reportViolation) => {
         const workload = workloadOf(type, props);
-        for (const { name, resources: { requests = {}, limits = {} } = {} } of workload ? containersOf(workload) : []) {
+        for (const { name, resources: { requests = {}, limits = {} } = {} } of containersOf(workload)) {
             const missing = [
                 ...["cpu", "memory"].filter((each) => requests[each] === undefined).map((each) => `${each} request`),
                 ...(limits.memory === undefined ? ["memory limit"] : []),

@@ -11,7 +11,7 @@ import { groupHistories, type Contents } from "../../../archiver/catalogue/histo
 import { groupBackups } from "../../../archiver/catalogue/names";
 import { findWindows } from "../../../archiver/catalogue/windows";
 import { listAround, listOutline, type Archive } from "../../../archiver/contents/archive";
-import { usable } from "../../../archiver/contents/usable";
+import { fetchAllUsable } from "../../../archiver/contents/usable";
 import { candidateBases } from "../../../archiver/replay/point";
 import { resolve, parseTarget } from "../../../archiver/replay/target";
 import { OPERATIONS, type Listing } from "../../../archiver/store/operations";
@@ -47,7 +47,7 @@ const IN_MEMORY = {
 
 async function everything(): Promise<Archive> {
     const all = Array.from(files, ([name, { length }]) => ({ path: name, size: length }));
-    return { histories: await usable(groupHistories(all)), backups: groupBackups(all) };
+    return { histories: await fetchAllUsable(groupHistories(all)), backups: groupBackups(all) };
 }
 
 const answer = (archive: Archive, selector: string, clusterId: string) =>
