@@ -4,7 +4,7 @@ import * as fs from "fs";
 import { workPath } from "./support";
 
 /** The latest value, or "". */
-export function fact(key: string): string {
+export function readFact(key: string): string {
     const lines = fs.existsSync(workPath("facts")) ? fs.readFileSync(workPath("facts"), "utf8").split("\n") : [];
     const line = lines.reverse().find((each) => each.startsWith(`${key} `));
     return line?.slice(key.length + 1) ?? "";
@@ -16,7 +16,7 @@ export const recordFact = (key: string, value: string): void =>
 /** Ends this container once place.sh has ended. */
 export function exitWithRestore(): void {
     setInterval(() => {
-        if (fact("ended") !== "") {
+        if (readFact("ended") !== "") {
             process.exit(0);
         }
     }, 300).unref();

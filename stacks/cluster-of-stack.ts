@@ -28,9 +28,9 @@ interface RecordedCluster {
 const isNamed = ({ context, kubeconfig }: ProviderSettings, target?: Target) =>
     context !== undefined || kubeconfig !== undefined || (target !== undefined && target.context === undefined);
 
-const set = (key: string, value: string) => `pulumi config set ${key} ${value}`;
+const setCommand = (key: string, value: string) => `pulumi config set ${key} ${value}`;
 const contextCommand = (target?: Target) =>
-    `  ${set("kubernetes:context", target?.context ? quoted(target.context) : "NAME")}`;
+    `  ${setCommand("kubernetes:context", target?.context ? quoted(target.context) : "NAME")}`;
 const ACCEPTED_CLUSTER_KEY = "stack:kubernetesCluster";
 
 /** The error for a new stack that names no context. */
@@ -69,9 +69,9 @@ export function clusterChangedError(
         `${lead} ${target.context === undefined ? "this pod runs on" : `context ${target.context} leads to`} ${target.id} (${target.server}). Set the context of the original cluster:`,
         isExplicit
             ? "  in your program, as the provider's context or kubeconfig"
-            : `  ${set("kubernetes:context", "NAME")}`,
+            : `  ${setCommand("kubernetes:context", "NAME")}`,
         "Or, only if this is the same cluster with a new CA or address:",
-        `  ${set(ACCEPTED_CLUSTER_KEY, quoted(target.id))}`,
+        `  ${setCommand(ACCEPTED_CLUSTER_KEY, quoted(target.id))}`,
         "To run etcd on the other cluster too, create another stack with pulumi stack init.",
     ].join("\n");
 }

@@ -34,18 +34,18 @@ interface Kubeconfig {
 }
 
 /** The CA of the cluster that a pod runs on. */
-const IN_CLUSTER = "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt";
+const IN_CLUSTER_CA = "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt";
 
 /** Undefined if the settings select no cluster. The provider then reports what is missing. */
 export function targetOf(settings: ProviderSettings, env: NodeJS.ProcessEnv = process.env): Target | undefined {
     const config = readKubeconfig(settings, env);
     if (!config) {
-        return inCluster(env);
+        return readInClusterTarget(env);
     }
     const context = settings.context ?? (config["current-context"] || undefined);
     const name = settings.cluster ?? config.contexts.find((each) => each.name === context)?.context.cluster;
     const cluster = config.clusters.find((each) => each.name === name)?.cluster;
-    return cluster?.server === undefined ? undefined : { context, ...identify(cluster.server, authorityOf(cluster)) };
+    return cluster?.server === undefined ? undefined : { context, ...identify(cluster.server, readAuthority(cluster)) };
 }
 
 /** All files as one, in which the first entry of a name counts. Undefined if no file is readable. */
@@ -53,7 +53,7 @@ export function readKubeconfig(
     settings: ProviderSettings,
     env: NodeJS.ProcessEnv = process.env,
 ): Required<Kubeconfig> | undefined {
-    const configs = kubeconfigs(settings, env);
+    const configs = readKubeconfigFiles(settings, env);
     if (configs.length === 0) {
         return undefined;
     }
@@ -69,13 +69,13 @@ export function readKubeconfig(
 export const isContent = (kubeconfig: string): boolean => /[\n{]/.test(kubeconfig);
 
 /** The parsed kubeconfigs, with absolute paths. Unreadable files are skipped. */
-function kubeconfigs({ kubeconfig }: ProviderSettings, env: NodeJS.ProcessEnv): Kubeconfig[] {
+function readKubeconfigFiles({ kubeconfig }: ProviderSettings, env: NodeJS.ProcessEnv): Kubeconfig[] {
     const given = kubeconfig ?? env.KUBECONFIG;
     if (given && isContent(given)) {
-        return parsed(() => given, process.cwd());
+        return tryParse(() => given, process.cwd());
     }
     const files = given ? given.split(path.delimiter) : [defaultKubeconfig(env)];
-    return files.flatMap((file) => parsed(() => fs.readFileSync(file, "utf8"), path.dirname(file)));
+    return files.flatMap((file) => tryParse(() => fs.readFileSync(file, "utf8"), path.dirname(file)));
 }
 
 /** On Windows, HOME may be set without being the user's profile. kubectl then uses the first that has the file. */
@@ -85,7 +85,7 @@ function defaultKubeconfig({ HOME }: NodeJS.ProcessEnv): string {
 }
 
 /** `read` may throw, for a missing or unreadable file or a directory. */
-function parsed(read: () => string, directory: string): Kubeconfig[] {
+function tryParse(read: () => string, directory: string): Kubeconfig[] {
     let config: Kubeconfig | null;
     try {
         config = parseYaml(read()) as Kubeconfig | null;
@@ -105,7 +105,7 @@ function resolvePaths(entry: object | null, directory: string): void {
     }
 }
 
-function authorityOf(cluster: Cluster): string | undefined {
+function readAuthority(cluster: Cluster): string | undefined {
     const { "certificate-authority-data": data, "certificate-authority": file } = cluster;
     if (data) {
         return Buffer.from(data, "base64").toString();
@@ -114,10 +114,10 @@ function authorityOf(cluster: Cluster): string | undefined {
 }
 
 /** A pod has no context that could be switched. */
-function inCluster(env: NodeJS.ProcessEnv): Target | undefined {
+function readInClusterTarget(env: NodeJS.ProcessEnv): Target | undefined {
     const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = "443" } = env;
-    return host && fs.existsSync(IN_CLUSTER)
-        ? identify(`https://${isIPv6(host) ? `[${host}]` : host}:${port}`, fs.readFileSync(IN_CLUSTER, "utf8"))
+    return host && fs.existsSync(IN_CLUSTER_CA)
+        ? identify(`https://${isIPv6(host) ? `[${host}]` : host}:${port}`, fs.readFileSync(IN_CLUSTER_CA, "utf8"))
         : undefined;
 }
 
@@ -135,12 +135,12 @@ function identify(server: string, authority: string | undefined): { server: stri
 /** Independent of the order and formatting of the certificates. */
 function fingerprint(pem: string): string {
     const blocks = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
-    const certificates = blocks.map(certificateOf).sort();
+    const certificates = blocks.map(certificateFingerprint).sort();
     const text = certificates.length > 0 ? certificates.join() : pem.trim();
     return createHash("sha256").update(text).digest("hex").slice(0, 16);
 }
 
-function certificateOf(block: string): string {
+function certificateFingerprint(block: string): string {
     try {
         return new X509Certificate(block).fingerprint256;
     } catch {

@@ -8,11 +8,11 @@ import type { EtcdClusterArgs } from "../components";
 import { EACH_SETTING } from "../components/etcd-cluster/features";
 
 /** `source` is the stack's configuration file, and `args` are the normalized arguments. */
-export function conversionWarnings(source: string, project: string, args: EtcdClusterArgs): string[] {
+export function conversionWarnings(source: string, namespace: string, args: EtcdClusterArgs): string[] {
     // With this schema, every scalar keeps its text.
     const document = parseDocument(source, { schema: "failsafe" });
     return EACH_SETTING.flatMap(([key, { secret }]) => {
-        const node = document.getIn(["config", `${project}:${key}`], true) ?? document.getIn(["config", key], true);
+        const node = document.getIn(["config", `${namespace}:${key}`], true) ?? document.getIn(["config", key], true);
         return conversionsIn(node, args[key], key).map(({ where, written, read }) =>
             secret
                 ? `${where} has no quotes, so YAML changed it. Set it with pulumi config set --secret. A running cluster has the changed value: see pulumi stack output rootPassword --show-secrets.`

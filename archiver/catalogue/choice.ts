@@ -15,16 +15,16 @@ export type Choice = { outcome: "chosen" | "ambiguous"; name: string } | { outco
  * A name selects a backup of any cluster. A time in milliseconds, or Infinity for the latest, selects only among those of one cluster
  * ID, because every restore creates a new ID and clusters may share a name. A new stack has no ID yet.
  */
-export function chooseBackup(all: Candidate[], wanted: string | number, cluster: string, clusterId?: string): Choice {
-    if (typeof wanted === "string") {
-        return all.some(({ name }) => name === wanted) ? { outcome: "chosen", name: wanted } : { outcome: "none" };
+export function chooseBackup(all: Candidate[], selector: string | number, cluster: string, clusterId?: string): Choice {
+    if (typeof selector === "string") {
+        return all.some(({ name }) => name === selector) ? { outcome: "chosen", name: selector } : { outcome: "none" };
     }
     const own = all.filter((each) => each.cluster === cluster);
     const id = clusterId ?? (own.every((each) => each.clusterId === own[0]!.clusterId) ? own[0]?.clusterId : undefined);
     const matches = own
         .filter((each) => each.clusterId === id)
         .map(({ name }) => ({ name, ...parsePointName(name)! }))
-        .filter(({ time }) => time <= wanted)
+        .filter(({ time }) => time <= selector)
         .sort(byAge);
     const newest = matches.at(-1);
     const isSuperseded = matches.some(({ revision }) => revision > newest!.revision);

@@ -35,7 +35,7 @@ export async function printHistory(encodedKey: string, clusterId: string, since:
     };
     let end: number | undefined;
     for (const history of (await listOverview(clusterId)).histories) {
-        warnOfHole(end, history, Number(since));
+        warnAboutHole(end, history, Number(since));
         end = await readSegments(history, Number(since), use);
     }
     if (end !== undefined) {
@@ -46,7 +46,7 @@ export async function printHistory(encodedKey: string, clusterId: string, since:
 }
 
 /** `until` is the last revision that has no segment. */
-function warnOfHole(end: number | undefined, until: Moment, since: number): void {
+function warnAboutHole(end: number | undefined, until: Moment, since: number): void {
     if (end !== undefined && end < until.revision && until.time >= since) {
         log(
             `warning: the revisions ${end + 1} to ${until.revision} are not in the archive, so their changes are not listed`,
@@ -55,7 +55,7 @@ function warnOfHole(end: number | undefined, until: Moment, since: number): void
 }
 
 /** The segments in parts, from the last hour before `since` on. That hour shows whether the first one asked for follows a hole. */
-async function* segmentsSince(history: Contents, since: number): AsyncGenerator<Segment[]> {
+async function* listSegmentsSince(history: Contents, since: number): AsyncGenerator<Segment[]> {
     const earlier = history.hours.filter((hour) => isBefore(hour, since)).length;
     const reported = new Set<string>();
     for (const hours = history.hours.slice(Math.max(0, earlier - 1)); hours.length > 0;) {
@@ -72,12 +72,12 @@ async function* segmentsSince(history: Contents, since: number): AsyncGenerator<
 async function readSegments(history: Contents, since: number, use: Use): Promise<number> {
     const start = history.bases[0]?.revision ?? history.revision;
     let end: number | undefined;
-    for await (const segments of segmentsSince(history, since)) {
+    for await (const segments of listSegmentsSince(history, since)) {
         for (const segment of segments) {
             // Retention deletes the segments before the oldest base.
             end ??= Math.min(start, segment.first - 1);
             if (segment.last > end && segment.time >= since) {
-                warnOfHole(end, { revision: segment.first - 1, time: segment.time }, since);
+                warnAboutHole(end, { revision: segment.first - 1, time: segment.time }, since);
                 const from: number = Math.max(end, segment.first - 1);
                 end = endOfRun(segments, from);
                 await readRevisions(history, segments, { from, to: end }, use);

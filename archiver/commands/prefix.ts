@@ -22,7 +22,7 @@ export async function compare(pointName: string, encodedPrefix: string): Promise
     const point = await resolve(await listAround(parseTarget(pointName), 1), pointName, "none");
     const prefix = Buffer.from(encodedPrefix, "base64");
     await withPastKeys(point, prefix, log, (past) =>
-        withMember((live) => printDifferences(past, keysBelow(live, prefix))),
+        withMember((live) => printDifferences(past, fetchKeysBelow(live, prefix))),
     );
 }
 
@@ -53,7 +53,7 @@ async function printDifferences(old: Iterator<PastKey>, current: AsyncIterator<K
 }
 
 /** Reads all pages at one revision. The page size follows the size of the values. */
-async function* keysBelow(etcd: Connection, prefix: Buffer): AsyncGenerator<KeyValue> {
+async function* fetchKeysBelow(etcd: Connection, prefix: Buffer): AsyncGenerator<KeyValue> {
     const request = {
         key: prefix,
         rangeEnd: prefixRangeEnd(prefix),
@@ -104,15 +104,15 @@ export function apply(clusterId: string, quota = "Infinity"): Promise<void> {
 
 /** Throws before a batch that could pass the limit. The plan has checked that too, but clients write meanwhile. */
 function spaceGuard(etcd: Connection, limit: number): (batch: Difference[]) => Promise<void> {
-    const size = async () => Number((await etcd.call("Maintenance/Status")).dbSize);
+    const fetchSize = async () => Number((await etcd.call("Maintenance/Status")).dbSize);
     let uncounted = 0;
     return async (batch) => {
         const growth = batch.reduce((sum, difference) => sum + estimateGrowth(difference), 0);
-        if ((await size()) + uncounted + growth > limit) {
+        if ((await fetchSize()) + uncounted + growth > limit) {
             // The size includes a write only after etcd's next commit.
             await sleep(500);
             uncounted = 0;
-            if ((await size()) + growth > limit) {
+            if ((await fetchSize()) + growth > limit) {
                 throw new Error(
                     "the database is nearly full. Free space with etcd-cluster reclaim, or raise quotaBackendBytes",
                 );

@@ -6,7 +6,7 @@ import { formatPointName, type Moment } from "../catalogue/names";
 import { findWindows } from "../catalogue/windows";
 import { listAround, listOutline } from "../contents/archive";
 import type { ArchiveStatus, ListedPoint, ListedWindow } from "../protocol";
-import { loginsLackedBy } from "../replay/logins";
+import { fetchBaseLoginWarnings } from "../replay/logins";
 import { candidateBases } from "../replay/point";
 import { resolve, parseTarget, warningFor } from "../replay/target";
 import { formatTime, MINUTE, statusPort } from "../support";
@@ -41,6 +41,6 @@ export async function printPoint(selector: string, clusterId: string): Promise<v
     const absolute = selector.startsWith("-") ? formatTime(Date.now() + Number(selector)) : selector;
     const point = await resolve(await withStatus(() => listAround(parseTarget(absolute))), absolute, clusterId);
     const { name, revision, time } = point;
-    const warnings = [warningFor(point) ?? [], await loginsLackedBy(candidateBases(point)[0]!, point)].flat();
+    const warnings = [warningFor(point) ?? [], await fetchBaseLoginWarnings(candidateBases(point)[0]!, point)].flat();
     await emit({ name, revision, time, warning: warnings.join(". ") || undefined } satisfies ListedPoint);
 }

@@ -5,10 +5,10 @@ import { setTimeout as sleep } from "timers/promises";
 
 import { REASONS } from "../catalogue/histories";
 import { listOutline } from "../contents/archive";
-import { deleteOldNotes } from "../contents/outline";
+import { pruneHourCache } from "../contents/outline";
 import { BrokenSegment, Damage } from "../contents/segments";
 import type { ArchiveStatus } from "../protocol";
-import { Audit, Lost } from "../record/audit";
+import { Audit, StoreLoss } from "../record/audit";
 import { Bases } from "../record/bases";
 import { formatMetrics } from "../record/metrics";
 import { Recorder } from "../record/recorder";
@@ -36,8 +36,8 @@ export function record(): void {
     recorder.start();
     const window = Number(variable("WINDOW_SECONDS")) * SECOND;
     const audit = new Audit(outbox, window, verifySeconds * SECOND);
-    const verifier = new Verifier((segment) => audit.noteSize(segment));
-    const verify = verification(recorder, bases, verifier, audit);
+    const verifier = new Verifier((segment) => audit.recordSize(segment));
+    const verify = verificationTask(recorder, bases, verifier, audit);
     const mayDelete = variable("RETENTION") === "job";
     const hasBase = (writer: Writer) => bases.belongsTo(writer);
     const canUpload = () => outbox.lastError.text === undefined;
@@ -45,7 +45,7 @@ export function record(): void {
     const isUpToDate = (writer: Writer) => isProtecting(writer) && !outbox.hasPostponed;
     const isSettled = (writer: Writer) => isUpToDate(writer) && backlog.holes.length === 0;
     const canFillHole = (writer: Writer) => isUpToDate(writer) && backlog.holes.length > 0;
-    const troubles = [
+    const lastErrors = [
         recorder.lastError,
         outbox.lastError,
         recorder.lastLoginsError,
@@ -67,12 +67,12 @@ export function record(): void {
             }
         }),
         // The notes are renewed before they expire, so that a list of the windows does not have to wait for that.
-        repeat(recorder, "list the windows", HOUR, isSettled, () => listOutline(22 * HOUR).then(deleteOldNotes)),
+        repeat(recorder, "list the windows", HOUR, isSettled, () => listOutline(22 * HOUR).then(pruneHourCache)),
     ];
     if (mayDelete) {
         // This also runs while uploads and bases fail, because the store may be full.
         const deleteExpired = ({ history }: Writer) => applyRetention(history, window);
-        troubles.push(repeat(recorder, "delete expired files", HOUR, () => true, deleteExpired));
+        lastErrors.push(repeat(recorder, "delete expired files", HOUR, () => true, deleteExpired));
     }
     serve(() => {
         const { writer } = recorder;
@@ -87,7 +87,7 @@ export function record(): void {
             current: writer && { history: writer.history.id, revision: writer.stored, time: recorder.archivedUntil },
             backlog: backlog.revisions,
             gap: gaps.filter((gap) => gap !== undefined).sort((a, b) => b.time - a.time)[0],
-            problems: troubles.flatMap(({ text }) => text ?? []),
+            problems: lastErrors.flatMap(({ text }) => text ?? []),
             startedAt,
             verifySeconds,
         };
@@ -132,7 +132,7 @@ function repeat(
 }
 
 /** A history is given up only after a second round has failed too, so that a race with a compaction causes no gap. */
-function verification(
+function verificationTask(
     recorder: Recorder,
     bases: Bases,
     verifier: Verifier,
@@ -147,7 +147,7 @@ function verification(
             failures = 0;
             log(`verified revision ${verifier.verified!.revision}`);
         } catch (error) {
-            if (error instanceof Lost) {
+            if (error instanceof StoreLoss) {
                 bases.demand = { reason: "the store has lost a file" };
                 verifier.discardCopy();
             } else if (error instanceof BrokenSegment) {

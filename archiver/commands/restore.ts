@@ -7,7 +7,7 @@ import { pipeline } from "stream/promises";
 import { setTimeout as sleep } from "timers/promises";
 
 import { listAround, type Archive } from "../contents/archive";
-import { exitWithRestore, fact, recordFact } from "../facts";
+import { exitWithRestore, readFact, recordFact } from "../facts";
 import { withPoint, type Rebuilt } from "../replay/point";
 import { resolve, parseTarget, warningFor, type Point } from "../replay/target";
 import { call } from "../store/client";
@@ -19,11 +19,11 @@ export async function restore(): Promise<void> {
         await call("keys", undefined);
         recordFact("begun", "yes");
         exitWithRestore();
-        while (fact("life") === "") {
+        while (readFact("life") === "") {
             await sleep(300);
         }
         recordFact("doing", "listing the archive");
-        const [archive, point] = await confirmedPoint();
+        const [archive, point] = await resolveConfirmedPoint();
         if ([...archive.backups, ...archive.histories].some(({ revision }) => revision >= 1e14)) {
             recordFact("high-revisions", "yes");
         }
@@ -44,13 +44,13 @@ export async function restore(): Promise<void> {
 const describe = ({ name, revision, time }: Point): string =>
     `archive:${name}, revision ${revision} at ${formatTime(time).replace(".000Z", "Z")}`;
 
-async function confirmedPoint(): Promise<[Archive, Point]> {
-    const clusterId = fact("life");
-    const confirmation = fact("confirmation");
+async function resolveConfirmedPoint(): Promise<[Archive, Point]> {
+    const clusterId = readFact("life");
+    const confirmation = readFact("confirmation");
     const [confirmed, confirmedCluster] = confirmation.split("@");
-    const asked = fact("selector") || variable("BACKUP_SELECTOR");
+    const requested = readFact("selector") || variable("BACKUP_SELECTOR");
     // The latest write has moved on since the user confirmed it.
-    const selector = asked === "latest" && confirmedCluster === clusterId ? confirmed! : asked;
+    const selector = requested === "latest" && confirmedCluster === clusterId ? confirmed! : requested;
     const archive = await listAround(parseTarget(selector), 1);
     const point = await resolve(archive, selector, clusterId);
     const expected = `${point.name}@${clusterId}`;

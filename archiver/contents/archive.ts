@@ -4,8 +4,8 @@ import type { Backup, Moment } from "../catalogue/names";
 import { findWindows } from "../catalogue/windows";
 import { DAY, log } from "../support";
 import { isBefore, listDirectories, listOverview, LOGINS, SKEW } from "./listing";
-import { notedRuns, mergeRuns } from "./outline";
-import { fetchUsable, usableAmong } from "./usable";
+import { readCachedRuns, mergeRuns } from "./outline";
+import { fetchUsable, fetchUsableAmong } from "./usable";
 
 /** How many hours one listing covers. It bounds the memory. */
 export const HOURS_AT_ONCE = 24;
@@ -31,7 +31,7 @@ export async function listAround(target: Target, spares = 0): Promise<Archive> {
     const { histories: all, backups } = await listOverview();
     const histories: Contents[] = [];
     const flaws: string[] = [];
-    for (const history of await usableAmong(all, ({ bases }) => basesAround(bases, target, spares))) {
+    for (const history of await fetchUsableAmong(all, ({ bases }) => basesAround(bases, target, spares))) {
         const hours = hoursFor(history, target);
         const listed = await fetchUsable(await listDirectories(history, hours ? [...hours, LOGINS] : []));
         const { segments, logins, listedUpTo } = listed;
@@ -65,9 +65,9 @@ function hoursFor({ bases, hours }: Contents, { field, value }: Target): string[
 export async function listOutline(maxAge = DAY): Promise<Contents[]> {
     const outlines: Contents[] = [];
     for (const history of (await listOverview()).histories) {
-        const noted = history.hours.map((hour) => notedRuns(history, hour, maxAge));
-        const runs = noted.flatMap((each) => each ?? []);
-        for (const unknown = history.hours.filter((_, index) => !noted[index]); unknown.length > 0;) {
+        const cached = history.hours.map((hour) => readCachedRuns(history, hour, maxAge));
+        const runs = cached.flatMap((each) => each ?? []);
+        for (const unknown = history.hours.filter((_, index) => !cached[index]); unknown.length > 0;) {
             if (unknown.length > HOURS_AT_ONCE) {
                 log(`listing ${unknown.length} more hours of history ${history.id}`);
             }
@@ -76,7 +76,7 @@ export async function listOutline(maxAge = DAY): Promise<Contents[]> {
         const readable = await fetchUsable({ ...history, bases: [], segments: runs.sort((a, b) => a.first - b.first) });
         outlines.push({ ...history, segments: readable.segments });
     }
-    return usableAmong(outlines, (history) => {
+    return fetchUsableAmong(outlines, (history) => {
         const ends = new Set(findWindows(history).flatMap(({ from, to }) => [from.time, to.time]));
         return history.bases.filter(({ time }) => ends.has(time));
     });

@@ -5,7 +5,7 @@ import { groupHistories, hourStamp, type Contents, type History } from "../catal
 import { groupBackups, type Backup } from "../catalogue/names";
 import { list } from "../store/client";
 import { MINUTE } from "../support";
-import { noteHour } from "./outline";
+import { cacheHour } from "./outline";
 
 /** How far the clocks of two archivers may differ. */
 export const SKEW = 10 * MINUTE;
@@ -44,6 +44,6 @@ export async function listDirectories(history: History, names: string[]): Promis
     const listing = names.length > 1 ? { directory, only: names } : { directory: path.join(directory, ...names) };
     const files = names.length > 0 ? await list(listing) : [];
     const listed = groupHistories([{ path: `${directory}/`, size: 0 }, ...files])[0]!;
-    names.filter((name) => name !== LOGINS && isBefore(name, Date.now())).forEach((hour) => noteHour(listed, hour));
+    names.filter((name) => name !== LOGINS && isBefore(name, Date.now())).forEach((hour) => cacheHour(listed, hour));
     return listed;
 }

@@ -8,13 +8,13 @@ import * as path from "path";
 import { encryptionKeyId, type Contents, type History, type Segment } from "../catalogue/histories";
 import { DAY, workPath } from "../support";
 
-interface Note {
+interface CachedHour {
     time: number;
     /** Each stands for an unbroken run of segments with one key, and has the name and time of the last. */
     runs: Segment[];
 }
 
-const outlinePath = (hourDirectory: string): string => workPath("hours", hourDirectory.replaceAll("/", " "));
+const cachePath = (hourDirectory: string): string => workPath("hours", hourDirectory.replaceAll("/", " "));
 
 export function mergeRuns(segments: Segment[]): Segment[] {
     const runs: Segment[] = [];
@@ -29,21 +29,24 @@ export function mergeRuns(segments: Segment[]): Segment[] {
     return runs;
 }
 
-export function noteHour({ directory, segments }: Contents, hour: string): void {
+export function cacheHour({ directory, segments }: Contents, hour: string): void {
     const own = `${directory}/${hour}`;
-    const note: Note = { time: Date.now(), runs: mergeRuns(segments.filter((each) => each.path.startsWith(own))) };
+    const entry: CachedHour = {
+        time: Date.now(),
+        runs: mergeRuns(segments.filter((each) => each.path.startsWith(own))),
+    };
     try {
         fs.mkdirSync(workPath("hours"), { recursive: true });
-        fs.writeFileSync(outlinePath(own), JSON.stringify(note));
+        fs.writeFileSync(cachePath(own), JSON.stringify(entry));
     } catch {
         // On a full disk, the hour is listed again.
     }
 }
 
 /** Undefined if the hour was not listed within `maxAge`. */
-export function notedRuns({ directory }: History, hour: string, maxAge: number): Segment[] | undefined {
+export function readCachedRuns({ directory }: History, hour: string, maxAge: number): Segment[] | undefined {
     try {
-        const { time, runs } = JSON.parse(fs.readFileSync(outlinePath(`${directory}/${hour}`), "utf8")) as Note;
+        const { time, runs } = JSON.parse(fs.readFileSync(cachePath(`${directory}/${hour}`), "utf8")) as CachedHour;
         return Math.abs(Date.now() - time) < maxAge ? runs : undefined;
     } catch {
         // There is none, or another process is writing it.
@@ -52,12 +55,12 @@ export function notedRuns({ directory }: History, hour: string, maxAge: number):
 }
 
 /** Call this after an upload. */
-export const forgetHour = (file: string): void => fs.rmSync(outlinePath(path.dirname(file)), { force: true });
+export const invalidateHour = (file: string): void => fs.rmSync(cachePath(path.dirname(file)), { force: true });
 
-export function deleteOldNotes(): void {
+export function pruneHourCache(): void {
     for (const name of fs.existsSync(workPath("hours")) ? fs.readdirSync(workPath("hours")) : []) {
-        if (Date.now() - fs.statSync(outlinePath(name)).mtimeMs > DAY) {
-            fs.rmSync(outlinePath(name));
+        if (Date.now() - fs.statSync(cachePath(name)).mtimeMs > DAY) {
+            fs.rmSync(cachePath(name));
         }
     }
 }

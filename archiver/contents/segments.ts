@@ -7,7 +7,7 @@ import { parse } from "protobufjs";
 
 import { endOfRun, type History, type Segment } from "../catalogue/histories";
 import { decode, encode } from "../etcd/messages";
-import { download, existing, read } from "../store/client";
+import { download, requireContent, read } from "../store/client";
 import { SECOND } from "../support";
 
 const FORMAT = parse(`syntax = "proto3";
@@ -98,7 +98,7 @@ export async function readRevisions(
     const skipped: BrokenSegment[] = [];
     let position = from;
     let index = 0;
-    for await (const [segment, bytes] of downloaded(segments)) {
+    for await (const [segment, bytes] of downloadInBatches(segments)) {
         const nextFirst = segments[++index]?.first ?? Infinity;
         let content: Content;
         try {
@@ -141,7 +141,7 @@ export async function readFirstIntact(history: History, [segment, ...others]: Se
 }
 
 /** Downloads the next batch while this one is used. */
-async function* downloaded(segments: Segment[]): AsyncGenerator<[Segment, Buffer]> {
+async function* downloadInBatches(segments: Segment[]): AsyncGenerator<[Segment, Buffer]> {
     const batches = splitIntoBatches(segments);
     let next = download(batches[0] ?? []);
     for (const [index, batch] of batches.entries()) {
@@ -150,7 +150,7 @@ async function* downloaded(segments: Segment[]): AsyncGenerator<[Segment, Buffer
         // Its failure counts only if that batch is reached.
         next.catch(() => {});
         for (const segment of batch) {
-            yield [segment, existing(segment, contents.shift())];
+            yield [segment, requireContent(segment, contents.shift())];
         }
     }
 }

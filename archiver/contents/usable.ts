@@ -39,7 +39,10 @@ export async function fetchAllUsable(histories: Contents[]): Promise<Usable[]> {
 export const fetchUsable = async (history: Contents): Promise<Usable> => (await fetchAllUsable([history]))[0]!;
 
 /** The same with only the bases that `choose` picks. It reads the other manifests only if one of those is not what its name says. */
-export async function usableAmong(histories: Contents[], choose: (history: Contents) => Backup[]): Promise<Usable[]> {
+export async function fetchUsableAmong(
+    histories: Contents[],
+    choose: (history: Contents) => Backup[],
+): Promise<Usable[]> {
     const chosen = histories.map((history) => ({ ...history, bases: choose(history) }));
     const results = await fetchAllUsable(chosen);
     const baseRevisions = ({ bases }: Contents) => bases.map(({ revision }) => revision).join();

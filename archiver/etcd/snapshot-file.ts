@@ -28,13 +28,13 @@ export class SnapshotFile {
 
     constructor(file: string) {
         this.descriptor = fs.openSync(file, "r");
-        const meta = this.bytes(HEADER, 24);
+        const meta = this.readBytes(HEADER, 24);
         if (meta.readUInt32LE(0) !== MAGIC || meta.readUInt32LE(4) !== FORMAT) {
             this.close();
             throw new Error("the snapshot has an unknown format");
         }
         this.pageSize = meta.readUInt32LE(8);
-        const root = this.entries(this.page(meta.readBigUInt64LE(16)));
+        const root = this.entries(this.readPage(meta.readBigUInt64LE(16)));
         this.buckets = new Map(Array.from(root, ([name, value]) => [name.toString(), value]));
     }
 
@@ -44,20 +44,20 @@ export class SnapshotFile {
 
     /** Only later revisions are whole. */
     get compactRevision(): number {
-        const entry = [...this.bucket("meta")].find(([key]) => key.toString() === "scheduledCompactRev");
+        const entry = [...this.readBucket("meta")].find(([key]) => key.toString() === "scheduledCompactRev");
         return entry ? decodeRevision(entry[1]) : 0;
     }
 
     /** The granted TTL of each lease. */
     get leases(): Map<string, number> {
-        const all = Array.from(this.bucket("lease"), ([, value]) => decodeLease(value));
+        const all = Array.from(this.readBucket("lease"), ([, value]) => decodeLease(value));
         return new Map(all.map(({ id, ttl }) => [id, Number(ttl)]));
     }
 
     /** The events are byte for byte those that a watch would send. With `part`, it skips those that do not contain these bytes. */
     *changes(first: number, last: number, part?: Buffer): Generator<Change> {
         let change: Change | undefined;
-        for (const [key, value] of this.bucket("key")) {
+        for (const [key, value] of this.readBucket("key")) {
             const revision = decodeRevision(key);
             if (revision > last) {
                 break;
@@ -75,10 +75,10 @@ export class SnapshotFile {
     }
 
     /** A small bucket has no page of its own. Its elements then follow its header. */
-    private bucket(name: string): Generator<Entry> {
+    private readBucket(name: string): Generator<Entry> {
         const header = this.buckets.get(name)!;
         const root = header.readBigUInt64LE(0);
-        return this.entries(root === 0n ? header.subarray(HEADER) : this.page(root));
+        return this.entries(root === 0n ? header.subarray(HEADER) : this.readPage(root));
     }
 
     private *entries(page: Buffer): Generator<Entry> {
@@ -88,19 +88,19 @@ export class SnapshotFile {
                 const value = key + page.readUInt32LE(at + 8);
                 yield [page.subarray(key, value), page.subarray(value, value + page.readUInt32LE(at + 12))];
             } else {
-                yield* this.entries(this.page(page.readBigUInt64LE(at + 8)));
+                yield* this.entries(this.readPage(page.readBigUInt64LE(at + 8)));
             }
         }
     }
 
-    private page(id: bigint): Buffer {
+    private readPage(id: bigint): Buffer {
         const position = Number(id) * this.pageSize;
-        const first = this.bytes(position, this.pageSize);
+        const first = this.readBytes(position, this.pageSize);
         const more = first.readUInt32LE(12);
-        return more === 0 ? first : this.bytes(position, (1 + more) * this.pageSize);
+        return more === 0 ? first : this.readBytes(position, (1 + more) * this.pageSize);
     }
 
-    private bytes(position: number, length: number): Buffer {
+    private readBytes(position: number, length: number): Buffer {
         const buffer = Buffer.allocUnsafe(length);
         if (fs.readSync(this.descriptor, buffer, 0, length, position) !== length) {
             throw new Error("the snapshot is cut short");

@@ -15,7 +15,7 @@ import type { Writer } from "./writer";
 const PASS = 20 * HOUR;
 
 /** A restore of the newest writes would fail, or would lack its newest base. */
-export class Lost extends Error {}
+export class StoreLoss extends Error {}
 
 export interface Gap {
     time: number;
@@ -47,11 +47,11 @@ export async function fetchNewest(writer: Writer, check = (history: Usable) => h
     const listed = await listSince(history, base?.time ?? Date.now());
     const found = check(await fetchUsable({ ...listed, bases: base ? [base] : [] }));
     if (!found.bases[0]) {
-        throw new Lost(found.flaws[0] ?? `the store has no base of history ${history.id}`);
+        throw new StoreLoss(found.flaws[0] ?? `the store has no base of history ${history.id}`);
     }
     const end = endOfRun(found.segments, found.bases[0].revision);
     if (end < stored) {
-        throw new Lost(found.flaws[0] ?? `the store has no intact segment with revision ${end + 1}`);
+        throw new StoreLoss(found.flaws[0] ?? `the store has no intact segment with revision ${end + 1}`);
     }
     return found;
 }
@@ -87,18 +87,18 @@ export class Audit {
             });
             this.newest = bases[0]!;
             if (known && known.time > this.newest.time && known.name.endsWith(writer.history.id)) {
-                throw new Lost(`base ${known.name} is no longer in the store`);
+                throw new StoreLoss(`base ${known.name} is no longer in the store`);
             }
             return this.newest;
         } catch (error) {
-            if (error instanceof Lost) {
+            if (error instanceof StoreLoss) {
                 this.loss = { time: Date.now(), reason: error.message };
             }
             throw error;
         }
     }
 
-    noteSize({ path, size }: Segment): void {
+    recordSize({ path, size }: Segment): void {
         this.sizes.set(path, size);
     }
 
@@ -119,10 +119,11 @@ export class Audit {
             found.push(...(await findMissing(hour, Date.now() - this.window)));
         }
         this.remaining.splice(-this.perRound);
-        return found.filter(({ history, last }) => this.isNews(`${history.id} ${last}`));
+        return found.filter(({ history, last }) => this.markReported(`${history.id} ${last}`));
     }
 
-    private isNews(text: string): boolean {
+    /** Returns false if the hole was reported before. */
+    private markReported(text: string): boolean {
         const isNew = !this.reported.has(text);
         this.reported.add(text);
         return isNew;
@@ -144,13 +145,15 @@ export class Audit {
             all
                 .filter(({ successor }) => (successor?.time ?? soon) > soon - this.window)
                 .map((history) => ({ ...history, bases: basesToKeep(history.bases, soon, this.window) }));
-        const left = histories.flatMap(({ bases }) => bases);
+        const present = histories.flatMap(({ bases }) => bases);
         // Retention thins older bases to one for each hour.
-        const isLeft = ({ name, time }: Backup) =>
-            left.some((base) => base.name === name || (time < soon - DAY && hourStamp(base.time) === hourStamp(time)));
+        const stillExists = ({ name, time }: Backup) =>
+            present.some(
+                (base) => base.name === name || (time < soon - DAY && hourStamp(base.time) === hourStamp(time)),
+            );
         const known = this.bases.filter((history) => history.clusterId === clusterId);
-        for (const { id, bases } of needed(known.map((history) => withNews(history, histories)))) {
-            for (const { name } of bases.filter((base) => !isLeft(base))) {
+        for (const { id, bases } of needed(known.map((history) => withAdditions(history, histories)))) {
+            for (const { name } of bases.filter((base) => !stillExists(base))) {
                 const flaw = histories.find((history) => history.id === id)?.flaws[0];
                 this.loss = { time: Date.now(), reason: flaw ?? `base ${name} is no longer in the store` };
                 log(this.loss.reason);
@@ -172,7 +175,7 @@ export class Audit {
 }
 
 /** Adds the bases and the successor that have appeared since, because they let retention delete older bases. */
-function withNews(known: Contents, current: Contents[]): Contents {
+function withAdditions(known: Contents, current: Contents[]): Contents {
     const listed = current.find(({ id }) => id === known.id)?.bases ?? [];
     const added = listed.filter(({ name }) => !known.bases.some((base) => base.name === name));
     const successor = known.successor ?? current.find(({ time }) => time > known.time);

@@ -15,7 +15,7 @@ import { Outbox } from "./outbox";
 import { Writer } from "./writer";
 
 /** The revisions were written between the two times. */
-export interface Hole {
+interface Hole {
     history: History;
     first: number;
     last: number;
@@ -93,10 +93,10 @@ export class Backlog {
                 break;
             }
             await writer.add({ ...change, time, notBefore }, (id) => Promise.resolve(leases.get(id) ?? 0));
-            await this.outbox.emptied(1);
+            await this.outbox.waitForUploads(1);
         }
         await writer.seal();
-        await this.outbox.emptied();
+        await this.outbox.waitForUploads();
         hole.first = writer.stored + 1;
         log(`filled in the revisions ${first} to ${writer.stored} from base ${base.name}`);
     }

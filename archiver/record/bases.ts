@@ -4,7 +4,7 @@ import { listHistories } from "../contents/listing";
 import { call } from "../store/client";
 import { inDirectory, runStep } from "../store/scripts";
 import { DAY, formatTime, log, MINUTE, SECOND, Timer } from "../support";
-import { Lost, fetchNewest } from "./audit";
+import { StoreLoss, fetchNewest } from "./audit";
 import type { Writer } from "./writer";
 
 /** Half of the five minutes that a replay may take. The rest covers the writes during the next base, and a slower node. */
@@ -89,7 +89,7 @@ async function findNewest(writer: Writer): Promise<Bases["newest"]> {
             work: later.reduce((rest, segment) => rest - replayWork(segment), work),
         };
     } catch (error) {
-        if (error instanceof Lost) {
+        if (error instanceof StoreLoss) {
             return undefined;
         }
         throw error;

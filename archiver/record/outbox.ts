@@ -2,7 +2,7 @@
 import * as fs from "fs";
 import { setTimeout as sleep } from "timers/promises";
 
-import { forgetHour } from "../contents/outline";
+import { invalidateHour } from "../contents/outline";
 import { upload } from "../store/client";
 import { MINUTE, SECOND, LastError, workPath } from "../support";
 
@@ -10,7 +10,7 @@ import { MINUTE, SECOND, LastError, workPath } from "../support";
 const MAX_BYTES = Number(process.env.OUTBOX_BYTES ?? 1 << 30);
 
 /** A segment is five seconds old when it is sealed, so one stall of this length leaves time for another attempt within ten. */
-const MIN_PATIENCE = 3 * SECOND;
+const MIN_STALL_TIMEOUT = 3 * SECOND;
 
 interface Item {
     file: string;
@@ -31,7 +31,7 @@ export class Outbox {
     private readonly postponed: Item[] = [];
     private isDraining = false;
     /** How long an upload may make no progress. It grows for a store that is always slow. */
-    private patience = MIN_PATIENCE;
+    private stallTimeout = MIN_STALL_TIMEOUT;
 
     get isEmpty(): boolean {
         return this.items.length === 0;
@@ -69,14 +69,14 @@ export class Outbox {
     }
 
     /** Waits until at most that many files are left. */
-    async emptied(left = 0): Promise<void> {
+    async waitForUploads(left = 0): Promise<void> {
         while (this.items.length + this.postponed.length > left) {
             await sleep(20);
         }
     }
 
     /** Waits until new segments fit in again. */
-    async hasRoom(): Promise<void> {
+    async waitForSpace(): Promise<void> {
         while (this.bytes > 0.97 * MAX_BYTES) {
             await sleep(100);
         }
@@ -87,9 +87,9 @@ export class Outbox {
         for (let item; (item = this.items[0] ?? this.postponed[0]);) {
             try {
                 const began = performance.now();
-                await upload(item.file, item.target, { patience: this.patience, isRetry: item.isRetry });
-                this.patience = Math.max(MIN_PATIENCE, Math.round(2 * (performance.now() - began)));
-                forgetHour(item.target);
+                await upload(item.file, item.target, { patience: this.stallTimeout, isRetry: item.isRetry });
+                this.stallTimeout = Math.max(MIN_STALL_TIMEOUT, Math.round(2 * (performance.now() - began)));
+                invalidateHour(item.target);
                 this.lastError.clear();
                 const queue = this.items[0] === item ? this.items : this.postponed;
                 queue.splice(queue.indexOf(item), 1);
@@ -97,7 +97,7 @@ export class Outbox {
                 fs.rmSync(item.file);
             } catch (error) {
                 this.lastError.report(error);
-                this.patience = Math.min(MINUTE, 2 * this.patience);
+                this.stallTimeout = Math.min(MINUTE, 2 * this.stallTimeout);
                 await sleep(item.isRetry ? 3 * SECOND : 0);
                 item.isRetry = true;
             }

@@ -16,7 +16,7 @@ import { Outbox } from "./outbox";
 import { Compacted, TooFarBehind, Watch } from "./watch";
 import { Writer } from "./writer";
 
-const LOOKUP_PATIENCE = 10 * SECOND;
+const LOOKUP_TIMEOUT = 10 * SECOND;
 
 export class Recorder {
     readonly outbox = new Outbox();
@@ -64,7 +64,7 @@ export class Recorder {
 
     async flush(): Promise<void> {
         await this.writer?.seal();
-        await this.outbox.emptied();
+        await this.outbox.waitForUploads();
     }
 
     private async followCluster(): Promise<never> {
@@ -81,14 +81,14 @@ export class Recorder {
             this.etcd = undefined;
             if (this.outbox.isFull) {
                 this.mustSkip = true;
-                await this.outbox.hasRoom();
+                await this.outbox.waitForSpace();
             }
         }
     }
 
     /** The watch starts at the last archived revision, which shows whether the members still have the same history. */
     private async record(etcd: Connection): Promise<void> {
-        const { writer, revision: atConnect } = await this.writerFor(etcd);
+        const { writer, revision: atConnect } = await this.chooseWriter(etcd);
         this.etcd = etcd;
         let isCatchingUp = writer.last.revision < atConnect;
         const watch = new Watch(etcd, writer.last.revision, {
@@ -128,7 +128,7 @@ export class Recorder {
 
     /** Outlasts an election, and a change of members. After that, the segment must not wait any longer. */
     private async fetchLeaseTtl(id: string): Promise<number> {
-        for (const timeout = new Timer(LOOKUP_PATIENCE); !timeout.isDue; await sleep(200)) {
+        for (const timeout = new Timer(LOOKUP_TIMEOUT); !timeout.isDue; await sleep(200)) {
             const answer = await this.etcd?.call("Lease/LeaseTimeToLive", { id }, 3 * SECOND).catch(() => undefined);
             if (answer) {
                 return Number(answer.grantedTtl);
@@ -137,7 +137,7 @@ export class Recorder {
         return UNANSWERED;
     }
 
-    private async writerFor(etcd: Connection): Promise<{ writer: Writer; revision: number }> {
+    private async chooseWriter(etcd: Connection): Promise<{ writer: Writer; revision: number }> {
         const { clusterId } = await etcd.position();
         if (this.writer?.history.clusterId !== clusterId) {
             await this.writer?.seal();
@@ -150,7 +150,7 @@ export class Recorder {
         const { writer } = this;
         const skips = writer !== undefined && (this.mustSkip || revision - writer.last.revision > writer.maxBacklog);
         let reason = this.gap ?? (!writer ? "first" : revision < writer.last.revision ? "diverged" : undefined);
-        reason ??= skips ? await breakAfter(writer.last, etcd) : undefined;
+        reason ??= skips ? await detectBreakAfter(writer.last, etcd) : undefined;
         if (skips || reason) {
             const start = { revision, time: this.clock.now() };
             await writer?.seal();
@@ -217,10 +217,10 @@ export class Recorder {
     private async followLogins(): Promise<never> {
         for (; ; await sleep(this.writer?.logins || this.lastLoginsError.text ? LOGINS_INTERVAL : 200)) {
             const { etcd, writer } = this;
-            const asked = Date.now();
+            const polledAt = Date.now();
             try {
                 // Until the watch is current, the history may turn out to have ended.
-                if (etcd && writer && asked - this.currentAt < TOLERANCE) {
+                if (etcd && writer && polledAt - this.currentAt < TOLERANCE) {
                     if ((await fetchAuthRevision(etcd)) !== writer.logins?.authRevision) {
                         const logins = { ...(await readLogins(etcd)), notBefore: this.loginsSeenAt };
                         const time = Date.now();
@@ -229,7 +229,7 @@ export class Recorder {
                         this.outbox.add(loginsPath(writer.history, time, authRevision), content, time);
                         writer.logins = { time, authRevision };
                     }
-                    this.loginsSeenAt = asked;
+                    this.loginsSeenAt = polledAt;
                 }
                 this.lastLoginsError.clear();
             } catch (error) {
@@ -240,7 +240,7 @@ export class Recorder {
 }
 
 /** Why the members' history does not continue from that revision, if it does not. This needs no watch. */
-async function breakAfter({ revision, events }: Revision, etcd: Connection): Promise<Reason | undefined> {
+async function detectBreakAfter({ revision, events }: Revision, etcd: Connection): Promise<Reason | undefined> {
     if (await etcd.hasCompacted(revision)) {
         return "compacted";
     }

@@ -9,7 +9,7 @@ import { list, remove } from "../store/client";
 import { DAY, HOUR, log, SECOND } from "../support";
 
 /** Only a base holds users and roles, and only a base can start a window after a hole. */
-async function isNeeded(base: Backup, previous: Backup, history: History, hours: string[]): Promise<boolean> {
+async function checkBaseNeeded(base: Backup, previous: Backup, history: History, hours: string[]): Promise<boolean> {
     // The segment with the base's last revision may end in a later hour.
     const near = hours.filter((hour) => !isBefore(hour, previous.time)).slice(0, 3);
     const { segments, logins } = await fetchUsable(await listDirectories(history, [...near, LOGINS]));
@@ -49,19 +49,19 @@ export async function applyRetention(current: History, window: number, now = Dat
         const kept = basesToKeep(bases, now, window);
         for (const base of bases.filter((each) => each.time > kept[0]!.time && !kept.includes(each))) {
             const index = kept.filter(({ time }) => time <= base.time).length;
-            if (await isNeeded(base, kept[index - 1]!, history, hours)) {
+            if (await checkBaseNeeded(base, kept[index - 1]!, history, hours)) {
                 kept.splice(index, 0, base);
             }
         }
         // The key of an unusable base may come back.
-        const isSpare = ({ name, time }: Backup) =>
+        const isSurplus = ({ name, time }: Backup) =>
             !kept.some((base) => base.name === name) &&
             (time < Math.min(kept[0]?.time ?? 0, now - window) || bases.some((base) => base.name === name));
         // The last segment tells a new archiver where to continue.
         const unneeded = hours
             .slice(0, -1)
             .filter((hour) => isBefore(hour, Math.min(kept[0]?.time ?? now, now - window)));
-        await removeAll(history, history.bases.filter(isSpare), unneeded);
+        await removeAll(history, history.bases.filter(isSurplus), unneeded);
     }
 }
 

@@ -51,11 +51,11 @@ export class Verifier {
         const { revision: live } = await withMember((etcd) => etcd.position());
         if (live !== copy.revision || live !== this.verified?.revision) {
             await withScratch(this.directory, "patient", copy.leases, async (etcd) => {
-                const replayer = await Replayer.on(etcd, copy.leases, isCompacted);
+                const replayer = await Replayer.on(etcd, copy.leases, checkMembersCompacted);
                 // The second pass leaves the members little time to compact beyond the copy.
                 await this.catchUp(history, replayer);
                 await this.catchUp(history, replayer);
-                await compare(etcd, replayer, history);
+                await compareWithVoters(etcd, replayer, history);
                 await withMember((member) => compareLeases(member, etcd, copy.leases));
             });
         }
@@ -84,16 +84,16 @@ export class Verifier {
 }
 
 /** The copy must not compact beyond the members, or the hashes could not be compared. */
-const isCompacted = (revision: number): Promise<boolean> => withMember((etcd) => etcd.hasCompacted(revision));
+const checkMembersCompacted = (revision: number): Promise<boolean> => withMember((etcd) => etcd.hasCompacted(revision));
 
 /** A majority of the voters must have the copy's hash. They are asked one at a time, because each reads its whole database. */
-async function compare(copy: Connection, replayer: Replayer, { clusterId }: History): Promise<void> {
+async function compareWithVoters(copy: Connection, replayer: Replayer, { clusterId }: History): Promise<void> {
     const { members } = await withMember((etcd) => etcd.call("Cluster/MemberList"));
     const voters = members.filter(({ isLearner }) => !isLearner);
     const outcomes: (boolean | Error)[] = [];
     const isMajority = (outcome: boolean) => outcomes.filter((each) => each === outcome).length > voters.length / 2;
     for (const { clientUrls } of voters) {
-        const matches = withMember((etcd) => hashesMatch(etcd, copy, replayer, clusterId), clientUrls[0]);
+        const matches = withMember((etcd) => checkHashMatches(etcd, copy, replayer, clusterId), clientUrls[0]);
         outcomes.push(await matches.catch((error: Error) => error));
         if (isMajority(true)) {
             return;
@@ -106,7 +106,7 @@ async function compare(copy: Connection, replayer: Replayer, { clusterId }: Hist
 }
 
 /** A hash covers the revisions since the last compaction, so the copy is compacted like the member. */
-async function hashesMatch(
+async function checkHashMatches(
     member: Connection,
     copy: Connection,
     replayer: Replayer,
@@ -115,9 +115,9 @@ async function hashesMatch(
     const { revision } = replayer;
     const position = await member.position();
     // For its compaction revision, etcd answers with a hash from before the compaction, unless it is asked for the newest.
-    const asked = position.revision === revision ? 0 : revision;
-    const theirs = await member.call("Maintenance/HashKV", { revision: asked }, HASH_TIMEOUT);
-    if (position.clusterId !== clusterId || (asked === 0 && Number(theirs.header.revision) !== revision)) {
+    const requested = position.revision === revision ? 0 : revision;
+    const theirs = await member.call("Maintenance/HashKV", { revision: requested }, HASH_TIMEOUT);
+    if (position.clusterId !== clusterId || (requested === 0 && Number(theirs.header.revision) !== revision)) {
         throw new Error("the cluster changed during the comparison");
     }
     await replayer.compact(Number(theirs.compactRevision));

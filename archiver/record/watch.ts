@@ -13,14 +13,14 @@ const MAX_UNFRAGMENTED = { revisions: 16, bytes: 32 << 20 };
 /** A quiet watch, a dead one and one on a lagging member look alike, so the quorum is asked for its revision. */
 const PROBE = { interval: 2 * SECOND, timeout: 4 * SECOND };
 /** How long a member may take to deliver a revision that the quorum has: while it delivers others, and while it is silent. */
-const PATIENCE = { slow: 30 * SECOND, silent: 10 * MINUTE };
+const DELIVERY_TIMEOUT = { slow: 30 * SECOND, silent: 10 * MINUTE };
 
 export class Compacted extends Error {}
 
 /** For every 1,000 revisions that it sends, the member would decode the whole backlog, under the lock that writes need. */
 export class TooFarBehind extends Error {}
 
-export interface Follower {
+interface Follower {
     /** Gets a time up to which every write has been reported. */
     onCurrent(time: number): void;
     /** How many revisions it may fetch from a member. */
@@ -63,7 +63,7 @@ export class Watch {
         const probing = setInterval(probe, PROBE.interval);
         let pending: Change | undefined;
         try {
-            this.stall.set(PATIENCE.silent);
+            this.stall.set(DELIVERY_TIMEOUT.silent);
             stream.send({ create: { key: NUL, rangeEnd: NUL, startRevision, fragment: withFragments } });
             probe();
             for await (const { header, canceled, compactRevision, cancelReason, fragment, events } of stream) {
@@ -76,13 +76,14 @@ export class Watch {
                         yield pending;
                         pending = undefined;
                     }
-                    (pending ??= { revision, events: [] }).events.push(event);
+                    pending ??= { revision, events: [] };
+                    pending.events.push(event);
                 }
-                this.stall.set(PATIENCE.silent);
+                this.stall.set(DELIVERY_TIMEOUT.silent);
                 if (pending && !fragment) {
                     yield pending;
                     pending = undefined;
-                    this.measure(Number(header.revision));
+                    this.checkProgress(Number(header.revision));
                     if (this.goal?.late.isDue) {
                         throw new Error(`the watch on ${this.etcd.url} lags`);
                     } else if (withFragments && this.last >= Number(header.revision)) {
@@ -98,7 +99,7 @@ export class Watch {
     }
 
     /** `known` is a revision that the member has reported. */
-    private measure(known: number): void {
+    private checkProgress(known: number): void {
         if (this.goal && this.last >= (this.goal.revision ?? known)) {
             this.follower.onCurrent(this.goal.time);
             this.goal = undefined;
@@ -111,17 +112,17 @@ export class Watch {
     /** A member answers only once it has all that the quorum has, so one that lags fails this. */
     private async probe(): Promise<void> {
         const time = Date.now();
-        const late = new Timer(PATIENCE.slow);
+        const late = new Timer(DELIVERY_TIMEOUT.slow);
         // A running watch outlasts the minute in which a rotated password has not reached this pod.
         const position = await this.etcd.position(PROBE.timeout).catch(ignoring(/authentication failed/));
         if (!this.goal || this.goal.revision === undefined || (position && position.revision <= this.last)) {
             this.goal = { time, revision: position?.revision, late };
         }
         if (position) {
-            this.measure(position.revision);
+            this.checkProgress(position.revision);
         }
         if (position && position.revision <= this.last) {
-            this.stall.set(PATIENCE.silent);
+            this.stall.set(DELIVERY_TIMEOUT.silent);
         } else if (this.stall.isDue) {
             throw new Error(`the watch on ${this.etcd.url} has stalled`);
         }

@@ -17,7 +17,7 @@ const MAX_LOOKUPS = 32;
 const BACKLOG = { onePass: 1000, revisions: 10_000, bytes: 32 << 20 };
 
 /** Finds the granted TTL of a lease, 0 if it has ended, or UNANSWERED. */
-export type LookUp = (id: string) => Promise<number>;
+type FetchTtl = (id: string) => Promise<number>;
 
 export class Writer {
     /** The effort of replaying what this process has written. */
@@ -29,12 +29,12 @@ export class Writer {
     private revisions: Revision[] = [];
     private leases = new Map<string, Promise<number>>();
     /** The leases that were used again since their lookup, and so may have been granted again. */
-    private readonly reused = new Map<string, LookUp>();
+    private readonly reused = new Map<string, FetchTtl>();
     private lookups = 0;
     private readonly unanswered = new Set<string>();
     private bytes = 0;
     /** The average size of the recent revisions. */
-    private weight = 0;
+    private averageBytes = 0;
     private readonly interval = new Timer();
     private sealing = Promise.resolve();
     private readonly sealingSince: number[] = [];
@@ -55,8 +55,8 @@ export class Writer {
 
     /** How many revisions like the recent ones a member can send at once without slowing its clients. */
     get maxBacklog(): number {
-        const weight = this.weight || revisionBytes(this.last);
-        return Math.max(BACKLOG.onePass, Math.min(BACKLOG.revisions, BACKLOG.bytes / weight));
+        const averageBytes = this.averageBytes || revisionBytes(this.last);
+        return Math.max(BACKLOG.onePass, Math.min(BACKLOG.revisions, BACKLOG.bytes / averageBytes));
     }
 
     /** Whether the members' revision of the same number differs from the one that was archived last. */
@@ -64,7 +64,7 @@ export class Writer {
         return this.last.events.length > 0 && hashEvents(revision) !== hashEvents(this.last);
     }
 
-    async add(revision: Revision, fetchTtl: LookUp): Promise<void> {
+    async add(revision: Revision, fetchTtl: FetchTtl): Promise<void> {
         const ids = new Set([...this.unanswered, ...revision.events.map((event) => decodeEvent(event).kv.lease)]);
         ids.delete("0");
         // A segment may be sealed during the lookups, and the TTLs belong into the same one as the revision.
@@ -75,7 +75,7 @@ export class Writer {
             this.leases.set(id, ttl);
         }
         this.bytes += revisionBytes(revision);
-        this.weight += (revisionBytes(revision) - this.weight) / 100;
+        this.averageBytes += (revisionBytes(revision) - this.averageBytes) / 100;
         if (this.revisions.push(revision) === 1) {
             this.interval.set(SEGMENT_INTERVAL);
         }
@@ -120,16 +120,12 @@ export class Writer {
         const { revision: last, time } = revisions.at(-1)!;
         const segment = { first: revisions[0]!.revision, last, time, hash: sha256(content) };
         this.work += replayWork({ ...segment, size: content.length });
-        this.outbox.add(
-            segmentPath(this.history, segment),
-            content,
-            this.sealingSince.shift()!,
-            () => (this.stored = last),
-        );
+        const since = this.sealingSince.shift()!;
+        this.outbox.add(segmentPath(this.history, segment), content, since, () => (this.stored = last));
     }
 
     /** An event names its lease, but not the TTL. A lease may end soon, so this asks at once. */
-    private async startLookups(ids: Set<string>, fetchTtl: LookUp): Promise<Map<string, Promise<number>>> {
+    private async startLookups(ids: Set<string>, fetchTtl: FetchTtl): Promise<Map<string, Promise<number>>> {
         const ttls = new Map<string, Promise<number>>();
         for (const id of ids) {
             let ttl = this.leases.get(id);

@@ -39,11 +39,8 @@ export class Leases {
             }
             ready.push(step);
         }
-        await pipeline.callAll(
-            "Lease/LeaseGrant",
-            Array.from(granted, ([id, ttl]) => ({ id, ttl })),
-            /already exists/,
-        );
+        const grants = Array.from(granted, ([id, ttl]) => ({ id, ttl }));
+        await pipeline.callAll("Lease/LeaseGrant", grants, /already exists/);
         granted.forEach((ttl, id) => this.add(id, ttl));
         return ready;
     }
@@ -55,16 +52,11 @@ export class Leases {
     }
 
     private async revokeIfUnused(ids: string[], pipeline: Pipeline): Promise<void> {
-        const answers = await pipeline.callAll(
-            "Lease/LeaseTimeToLive",
-            ids.map((id) => ({ id, keys: true })),
-        );
+        const lookups = ids.map((id) => ({ id, keys: true }));
+        const answers = await pipeline.callAll("Lease/LeaseTimeToLive", lookups);
         const unused = ids.filter((_, index) => answers[index]!.lastKey.length === 0);
-        await pipeline.callAll(
-            "Lease/LeaseRevoke",
-            unused.map((id) => ({ id })),
-            /lease not found/,
-        );
+        const revocations = unused.map((id) => ({ id }));
+        await pipeline.callAll("Lease/LeaseRevoke", revocations, /lease not found/);
         unused.forEach((id) => this.ttls.delete(id));
     }
 

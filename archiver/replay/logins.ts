@@ -13,14 +13,14 @@ const downloadLogins = (file: LoginsFile): Promise<Logins> =>
         .catch(() => ({ authRevision: file.authRevision, notBefore: 0 }));
 
 /** For a plan, from the files alone. */
-export async function loginsLackedBy(base: Backup, point: Point): Promise<string[]> {
+export async function fetchBaseLoginWarnings(base: Backup, point: Point): Promise<string[]> {
     // A base's name has no fraction of a second.
     const file = point.history.logins.filter(({ time }) => time <= base.time + SECOND).at(-1);
-    return file ? missingLogins(await downloadLogins(file), point) : [];
+    return file ? fetchLoginWarnings(await downloadLogins(file), point) : [];
 }
 
 /** As sentences. */
-export async function missingLogins(restored: Logins, { history, time }: Point): Promise<string[]> {
+export async function fetchLoginWarnings(restored: Logins, { history, time }: Point): Promise<string[]> {
     const newer = history.logins.filter(({ authRevision }) => authRevision > restored.authRevision);
     // The archiver polls, and a point's name has no fraction of a second.
     const file = newer.filter((each) => each.time <= time + LOGINS_INTERVAL + SECOND).at(-1);

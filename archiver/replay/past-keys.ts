@@ -9,7 +9,7 @@ import { readRevisions } from "../contents/segments";
 import { decodeEvent, type KeyValue } from "../etcd/messages";
 import { withSnapshot, type SnapshotFile } from "../etcd/snapshot-file";
 import { inDirectory } from "../store/scripts";
-import { fromFirstBase, reporting, type Progress } from "./point";
+import { loadBestBase, progressReporter, type Progress } from "./point";
 import type { Point } from "./target";
 
 /** Replaced values may take this much space beyond that of the current ones. */
@@ -25,10 +25,10 @@ export const withPastKeys = <T>(
 ): Promise<T> =>
     inDirectory(async (directory) => {
         const keys = new Keys(`${directory}/values`, prefix);
-        const { start: from } = await fromFirstBase(point, progress, (base) =>
+        const { start: from } = await loadBestBase(point, progress, (base) =>
             withBase(base, (file) => withSnapshot(file, (snapshot) => keys.load(snapshot, point.revision))),
         );
-        const report = reporting(point, progress);
+        const report = progressReporter(point, progress);
         await readRevisions(point.history, point.history.segments, { from, to: point.revision }, (each) => {
             report(each.revision - 1);
             keys.apply(each.events);
@@ -81,7 +81,7 @@ export class Keys {
     *sorted(): Generator<PastKey> {
         for (const key of [...this.entries.keys()].sort()) {
             const entry = this.entries.get(key)!;
-            yield { key: Buffer.from(key, "latin1"), value: valueAt(this.descriptor, entry), lease: entry.lease };
+            yield { key: Buffer.from(key, "latin1"), value: readValue(this.descriptor, entry), lease: entry.lease };
         }
     }
 
@@ -89,7 +89,8 @@ export class Keys {
         // Unlike writeSync, this fails on a full disk instead of writing a part.
         fs.writeFileSync(this.descriptor, value);
         this.live += value.length;
-        return (this.end += value.length) - value.length;
+        this.end += value.length;
+        return this.end - value.length;
     }
 
     private compact(): void {
@@ -98,12 +99,12 @@ export class Keys {
         this.descriptor = fs.openSync(this.file, "w+");
         this.end = 0;
         this.live = 0;
-        this.entries.forEach((entry) => (entry.at = this.append(valueAt(old, entry))));
+        this.entries.forEach((entry) => (entry.at = this.append(readValue(old, entry))));
         fs.closeSync(old);
     }
 }
 
-function valueAt(descriptor: number, { at, length }: { at: number; length: number }): Buffer {
+function readValue(descriptor: number, { at, length }: { at: number; length: number }): Buffer {
     const value = Buffer.alloc(length);
     fs.readSync(descriptor, value, 0, length, at);
     return value;

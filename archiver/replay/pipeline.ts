@@ -8,6 +8,7 @@ import { PREFIX_BYTES, type Connection } from "../etcd/connection";
 import { decode, encode, messageType, type Method, type Responses } from "../etcd/messages";
 import { ignoring, MINUTE } from "../support";
 
+const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
 const DATA = 0;
 const HEADERS = 1;
 const RESET = 3;
@@ -44,12 +45,7 @@ export class Pipeline {
                 this.close();
             }
         });
-        this.socket.write(
-            Buffer.concat([
-                Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"),
-                ...frame(SETTINGS, 0, 0, ANY_RESPONSE_SIZE),
-            ]),
-        );
+        this.socket.write(Buffer.concat([PREFACE, ...frame(SETTINGS, 0, 0, ANY_RESPONSE_SIZE)]));
     }
 
     close(): void {
@@ -69,10 +65,8 @@ export class Pipeline {
         const callNext = () => this.etcd.call(method, requests[responses.length], MINUTE).catch(ignoring(harmless));
         while (responses.length < requests.length) {
             const next = requests.slice(responses.length, responses.length + IN_FLIGHT);
-            const sent = await this.send(
-                method,
-                next.map((request) => encode(messageType(method, "Request"), request)),
-            );
+            const encoded = next.map((request) => encode(messageType(method, "Request"), request));
+            const sent = await this.send(method, encoded);
             for (const response of sent.length > 0 ? sent : [undefined]) {
                 responses.push(response ?? (await callNext()));
             }
@@ -147,11 +141,8 @@ function encodeHeaders({ url, token }: Connection, method: Method): Buffer {
 
 function frame(type: number, flags: number, stream: number, ...payload: Buffer[]): Buffer[] {
     const header = Buffer.allocUnsafe(FRAME_HEADER);
-    header.writeUIntBE(
-        payload.reduce((sum, { length }) => sum + length, 0),
-        0,
-        3,
-    );
+    const payloadBytes = payload.reduce((sum, { length }) => sum + length, 0);
+    header.writeUIntBE(payloadBytes, 0, 3);
     header[3] = type;
     header[4] = flags;
     header.writeUInt32BE(stream, 5);

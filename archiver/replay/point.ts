@@ -5,7 +5,7 @@ import type { Connection } from "../etcd/connection";
 import { readLogins } from "../etcd/logins";
 import { inDirectory } from "../store/scripts";
 import { errorMessage, SECOND, Timer } from "../support";
-import { missingLogins } from "./logins";
+import { fetchLoginWarnings } from "./logins";
 import { LeaseExpired, Replayer } from "./replayer";
 import { PATIENT_TTL, restoreBase, withScratch, type Mode } from "./scratch";
 import type { Point } from "./target";
@@ -28,7 +28,7 @@ export function candidateBases({ history, revision, time }: Point): Backup[] {
 }
 
 /** Runs `load` on the best base that works, and returns its result with that base's revision. */
-export async function fromFirstBase<T>(
+export async function loadBestBase<T>(
     point: Point,
     progress: Progress,
     load: (base: Backup) => Promise<T>,
@@ -48,7 +48,7 @@ export async function fromFirstBase<T>(
 }
 
 /** A function that takes the revision reached, and reports every ten seconds how many are left. */
-export function reporting({ revision }: Point, progress: Progress): (reached: number) => void {
+export function progressReporter({ revision }: Point, progress: Progress): (reached: number) => void {
     const timer = new Timer();
     return (reached) => {
         if (timer.isDue) {
@@ -66,7 +66,7 @@ export const withPoint = <T>(point: Point, progress: Progress, work: (rebuilt: R
 
 const rebuild = <T>(point: Point, progress: Progress, work: (rebuilt: Rebuilt) => Promise<T>, mode: Mode): Promise<T> =>
     inDirectory(async (directory) => {
-        const { start, loaded: leases } = await fromFirstBase(point, progress, (base) => restoreBase(base, directory));
+        const { start, loaded: leases } = await loadBestBase(point, progress, (base) => restoreBase(base, directory));
         return withScratch(directory, mode, leases, async (etcd) => {
             const replayer = await Replayer.on(etcd, leases, () => Promise.resolve(true));
             // A short lease can expire before its first renewal.
@@ -76,7 +76,7 @@ const rebuild = <T>(point: Point, progress: Progress, work: (rebuilt: Rebuilt) =
             await replayTo(replayer, point, progress);
             const raised =
                 mode === "patient" ? [`Leases with a TTL under ${PATIENT_TTL} s may now have ${PATIENT_TTL} s`] : [];
-            const lacking = await missingLogins(await readLogins(etcd), point);
+            const lacking = await fetchLoginWarnings(await readLogins(etcd), point);
             const result = await work({ etcd, replayer, caveats: [...lacking, ...raised, ...replayer.caveats] });
             await replayer.checkRevision();
             return result;
@@ -88,6 +88,6 @@ async function replayTo(replayer: Replayer, point: Point, progress: Progress): P
     if (replayer.revision > revision) {
         throw new Error(`the base is already at revision ${replayer.revision}. Choose that revision or a later one`);
     }
-    await replayer.replay(history, history.segments, revision, reporting(point, progress));
+    await replayer.replay(history, history.segments, revision, progressReporter(point, progress));
     await replayer.revokeUnusedLeases();
 }

@@ -28,7 +28,7 @@ export class LeaseExpired extends Error {
 export class Replayer {
     private readonly guessed = new Set<string>();
     /** Where the replay may compact, oldest first, and the bytes since the last of them. */
-    private readonly marks: number[] = [];
+    private readonly compactionPoints: number[] = [];
     private bytes = 0;
 
     private constructor(
@@ -75,14 +75,11 @@ export class Replayer {
             const skipped = await readRevisions(history, segments, { from: this.revision, to }, async (each, ttls) => {
                 const events = each.events.map(decodeEvent);
                 for (const { lease } of events.map(({ kv }) => kv).filter(({ lease }) => ttls[lease] === UNANSWERED)) {
-                    ttls[lease] = await this.laterTtl(
-                        lease,
-                        history,
-                        segments.filter(({ first }) => first > each.revision),
-                    );
+                    const later = segments.filter(({ first }) => first > each.revision);
+                    ttls[lease] = await this.fetchLaterTtl(lease, history, later);
                 }
                 const bytes = each.events.reduce((sum, event) => sum + event.length, 0);
-                if (!wave.takes(bytes)) {
+                if (!wave.accepts(bytes)) {
                     await flush();
                 }
                 wave.add(each.revision, events, ttls, bytes);
@@ -110,7 +107,7 @@ export class Replayer {
         }
     }
 
-    private async laterTtl(id: string, history: History, later: Segment[]): Promise<number> {
+    private async fetchLaterTtl(id: string, history: History, later: Segment[]): Promise<number> {
         for (const segment of this.leases.ttls.has(id) ? [] : later.slice(0, LOOK_AHEAD)) {
             const content = await readFirstIntact(history, [segment]).catch((error: Error) =>
                 error instanceof BrokenSegment ? undefined : Promise.reject(error),
@@ -129,9 +126,9 @@ export class Replayer {
     private async compactIfGrown(): Promise<void> {
         if (this.bytes >= COMPACT_AFTER_BYTES) {
             this.bytes = 0;
-            this.marks.push(this.revision);
-            while (this.marks.length > 0 && (await this.mayCompact(this.marks[0]!))) {
-                await this.compact(this.marks.shift()!);
+            this.compactionPoints.push(this.revision);
+            while (this.compactionPoints.length > 0 && (await this.mayCompact(this.compactionPoints[0]!))) {
+                await this.compact(this.compactionPoints.shift()!);
             }
         }
     }
@@ -139,10 +136,8 @@ export class Replayer {
     private async applyAll(steps: Step[], pipeline: Pipeline): Promise<void> {
         for (let left = steps; left.length > 0; left = left.filter(({ revision }) => revision > this.revision)) {
             const ready = await this.leases.grantFor(left, pipeline);
-            const responses = await pipeline.send(
-                "KV/Txn",
-                ready.flatMap(({ encoded }) => encoded ?? []),
-            );
+            const requests = ready.flatMap(({ encoded }) => encoded ?? []);
+            const responses = await pipeline.send("KV/Txn", requests);
             const failed = responses.findIndex((response) => !response?.succeeded);
             for (const response of responses.slice(0, failed < 0 ? undefined : failed)) {
                 this.advance(Number(response!.header.revision));
@@ -185,16 +180,19 @@ export class Replayer {
 
     /** Steps without a response may have been applied. The proof of the last one shows that no expiry took its revision. */
     private async findPosition(steps: Step[]): Promise<void> {
-        const revision = await this.settledRevision();
-        const proof = steps.find((step) => step.revision === revision)?.proof;
-        if (revision > this.revision && !(proof && (await this.etcd.call("KV/Txn", { compare: [proof] })).succeeded)) {
+        const revision = await this.fetchSettledRevision();
+        const postcondition = steps.find((step) => step.revision === revision)?.postcondition;
+        if (
+            revision > this.revision &&
+            !(postcondition && (await this.etcd.call("KV/Txn", { compare: [postcondition] })).succeeded)
+        ) {
             throw new LeaseExpired();
         }
         this.revision = revision;
     }
 
     /** etcd gives up on a request after seven seconds, but still applies it. A read is answered once it has. */
-    private async settledRevision(): Promise<number> {
+    private async fetchSettledRevision(): Promise<number> {
         for (const timeout = new Timer(TIMEOUT); ; await sleep(SECOND)) {
             try {
                 return (await this.etcd.position()).revision;

@@ -74,11 +74,11 @@ export async function withScratch<T>(
     }
 }
 
-const isEtcd35 = (): boolean => execFileSync("etcd", ["--version"]).includes("Version: 3.5.");
+const detectEtcd35 = (): boolean => execFileSync("etcd", ["--version"]).includes("Version: 3.5.");
 
 function launch(directory: string, url: string, peerUrl: string, key: string, mode: Mode): ChildProcess {
     fs.writeFileSync(path.join(directory, "key"), key, { mode: 0o600 });
-    const experimental = isEtcd35() ? "experimental-" : "";
+    const experimental = detectEtcd35() ? "experimental-" : "";
     const flags = {
         "data-dir": path.join(directory, "data"),
         "listen-client-urls": url,
@@ -114,7 +114,7 @@ function launch(directory: string, url: string, peerUrl: string, key: string, mo
 async function connectWhenReady(child: ChildProcess, url: string, key: string, directory: string): Promise<Connection> {
     const timeout = new Timer(10 * MINUTE);
     for (; child.exitCode === null && !child.signalCode && !timeout.isDue; await sleep(50)) {
-        const revision = await authRevisionAt(url, key).catch(() => undefined);
+        const revision = await probeAuthRevision(url, key).catch(() => undefined);
         if (revision !== undefined) {
             return Connection.open(url, () => Promise.resolve(rootToken(key, revision)));
         }
@@ -124,7 +124,7 @@ async function connectWhenReady(child: ChildProcess, url: string, key: string, d
 }
 
 /** Reads need a token of exactly the current auth revision. This request accepts one from the future. */
-async function authRevisionAt(url: string, key: string): Promise<number> {
+async function probeAuthRevision(url: string, key: string): Promise<number> {
     const etcd = await Connection.open(url, () => Promise.resolve(rootToken(key, 1e15)));
     return fetchAuthRevision(etcd).finally(() => etcd.close());
 }

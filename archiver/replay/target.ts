@@ -3,7 +3,7 @@ import type { Contents } from "../catalogue/histories";
 import { formatPointName, parsePointName, type Moment } from "../catalogue/names";
 import { findWindows, type Window } from "../catalogue/windows";
 import type { Archive, Target } from "../contents/archive";
-import { readFirstIntact, TOLERANCE } from "../contents/segments";
+import { readFirstIntact, TOLERANCE, type Revision } from "../contents/segments";
 import { errorMessage, formatTime } from "../support";
 
 export interface Point extends Moment {
@@ -29,7 +29,7 @@ const pointAt = (history: Contents, { revision, time }: Moment): Point => ({
     name: formatPointName({ revision, time }, history.id),
 });
 
-const offer = (points: Point[]): string =>
+const formatChoices = (points: Point[]): string =>
     points
         .map(({ name, time, revision }) => `archive:${name} (${formatTime(time)}, revision ${revision})`)
         .join(" or ");
@@ -51,7 +51,7 @@ async function find(archive: Archive, selector: string, clusterId: string): Prom
         const own = all.filter(({ history }) => history.id === named.id);
         const window = own.find((each) => contains(each, "revision", named.revision));
         if (!window) {
-            throw outside(selector, own.length > 0 ? own : all, "revision", named.revision);
+            throw outsideWindowsError(selector, own.length > 0 ? own : all, "revision", named.revision);
         }
         return pointAt(window.history, named);
     }
@@ -61,16 +61,15 @@ async function find(archive: Archive, selector: string, clusterId: string): Prom
     const id = clusterId === "none" && isAlone ? ids[0] : clusterId;
     const own = all.filter(({ history }) => history.clusterId === id);
     if (selector === "latest") {
-        return own.length > 0
-            ? findLatestPoint(archive, own)
-            : ambiguous(
-                  selector,
-                  id,
-                  ids.map((each) => findHistoryEnd(all, each)),
-              );
+        if (own.length > 0) {
+            return findLatestPoint(archive, own);
+        }
+        const ends = ids.map((each) => findHistoryEnd(all, each));
+        return refuseAmbiguous(selector, id, ends);
     }
     const { field, value } = parseTarget(selector);
-    const locate = (window: Window) => (field === "time" ? atTime(window, value) : atRevision(window, value));
+    const locate = (window: Window) =>
+        field === "time" ? findPointAtTime(window, value) : findPointAtRevision(window, value);
     const matching = all.filter((window) => contains(window, field, value));
     const ownMatching = matching.filter((window) => own.includes(window));
     // Two archivers may have recorded the same time, but a revision may have been used twice.
@@ -78,9 +77,9 @@ async function find(archive: Archive, selector: string, clusterId: string): Prom
         return locate(ownMatching.at(-1)!);
     }
     if (matching.length === 0) {
-        throw outside(selector, all, field, value);
+        throw outsideWindowsError(selector, all, field, value);
     }
-    return ambiguous(selector, id, await Promise.all(matching.map(locate)));
+    return refuseAmbiguous(selector, id, await Promise.all(matching.map(locate)));
 }
 
 /** The archive was given up because a replay of it failed, so only its bases are known to be right. */
@@ -93,16 +92,16 @@ export function warningFor({ history, revision }: Point): string | undefined {
 const contains = ({ from, to }: Window, field: keyof Moment, value: number): boolean =>
     from[field] <= value && value <= to[field];
 
-function ambiguous(selector: string, ownId: string | undefined, points: Point[]): never {
+function refuseAmbiguous(selector: string, ownId: string | undefined, points: Point[]): never {
     const cause = points.some(({ history }) => history.clusterId === ownId)
         ? "is in several histories, so it needs a point's name"
         : "belongs to another cluster ID, so it needs a point's name: every restore creates a new ID, and clusters may share a name";
     throw new NotRestorable(
-        `archive:${selector} ${cause}. Choose ${points.map((point) => `${offer([point])} of cluster ${point.history.clusterId}`).join(" or ")}`,
+        `archive:${selector} ${cause}. Choose ${points.map((point) => `${formatChoices([point])} of cluster ${point.history.clusterId}`).join(" or ")}`,
     );
 }
 
-function outside(selector: string, windows: Window[], field: keyof Moment, value: number): NotRestorable {
+function outsideWindowsError(selector: string, windows: Window[], field: keyof Moment, value: number): NotRestorable {
     const ends = windows.flatMap(({ history, from, to }) => [pointAt(history, from), pointAt(history, to)]);
     ends.sort((a, b) => a[field] - b[field]);
     const before = ends.filter((end) => end[field] <= value).at(-1);
@@ -113,7 +112,7 @@ function outside(selector: string, windows: Window[], field: keyof Moment, value
           ? "it is after the last time or revision that is known to be archived"
           : "it is in a gap";
     return new NotRestorable(
-        `archive:${selector} is outside the windows that can be restored: ${cause}. The nearest is ${offer([before, after].filter((end) => end !== undefined))}`,
+        `archive:${selector} is outside the windows that can be restored: ${cause}. The nearest is ${formatChoices([before, after].filter((end) => end !== undefined))}`,
     );
 }
 
@@ -131,7 +130,7 @@ function findLatestPoint({ histories, backups }: Archive, own: Window[]): Point 
     const backup = backups.filter((each) => each.clusterId === clusterId && each.revision > end.revision).at(-1);
     if (backup && isLater(backup.time, backup.revision)) {
         throw new NotRestorable(
-            `the archive ends before the newest backup. Choose backup:${backup.name} or ${offer([end])}`,
+            `the archive ends before the newest backup. Choose backup:${backup.name} or ${formatChoices([end])}`,
         );
     }
     const isCutOff = histories.some((history) =>
@@ -143,45 +142,47 @@ function findLatestPoint({ histories, backups }: Archive, own: Window[]): Point 
     );
     if (isCutOff) {
         throw new NotRestorable(
-            `the latest writes cannot be restored, because a segment or a base is missing. The nearest is ${offer([end])}`,
+            `the latest writes cannot be restored, because a segment or a base is missing. The nearest is ${formatChoices([end])}`,
         );
     }
     // Users may have changed since the last write.
     return pointAt(end.history, { ...end, time: Math.max(end.time, end.history.logins.at(-1)?.time ?? 0) });
 }
 
-async function revisionsAround({ history }: Window, revision: number) {
+async function fetchRevisionsAround({ history }: Window, revision: number): Promise<Revision[]> {
     const segments = history.segments.filter(({ first, last }) => first <= revision && revision <= last);
     return segments.length > 0 ? (await readFirstIntact(history, segments)).revisions : [];
 }
 
-async function atRevision(window: Window, revision: number): Promise<Point> {
-    const seen = (await revisionsAround(window, revision)).find((each) => each.revision === revision);
+async function findPointAtRevision(window: Window, revision: number): Promise<Point> {
+    const seen = (await fetchRevisionsAround(window, revision)).find((each) => each.revision === revision);
     return pointAt(window.history, { revision, time: Math.max(seen?.time ?? 0, window.from.time) });
 }
 
-async function atTime(window: Window, time: number): Promise<Point> {
+async function findPointAtTime(window: Window, time: number): Promise<Point> {
     const { history, from, to } = window;
     const ended = history.segments.filter((segment) => segment.time <= time && segment.last <= to.revision);
     // Earlier segments may have expired.
     const start = history.segments.find(({ last }) => last >= from.revision)?.first ?? Infinity;
     const known = ended.reduce((newest, { last }) => Math.max(newest, last), Math.min(start - 1, from.revision));
-    const next = (await revisionsAround(window, known + 1)).find((each) => each.revision > known && each.time > time);
+    const next = (await fetchRevisionsAround(window, known + 1)).find(
+        (each) => each.revision > known && each.time > time,
+    );
     const revision = next ? next.revision - 1 : Math.max(known, from.revision);
     if (revision < from.revision) {
         throw new NotRestorable(
-            `the oldest base was taken just after that time. The nearest is ${offer([pointAt(history, from)])}`,
+            `the oldest base was taken just after that time. The nearest is ${formatChoices([pointAt(history, from)])}`,
         );
     }
     const correction = history.corrections.find((each) => time <= each.from);
     if (correction) {
         throw new NotRestorable(
-            `the archiver's clock was set back from ${formatTime(correction.from)} to ${formatTime(correction.to)}, so the times of its revisions may be too late. Choose a revision, which etcd-cluster history shows. If the clock was still right at your time, choose ${offer([pointAt(history, { revision, time })])}`,
+            `the archiver's clock was set back from ${formatTime(correction.from)} to ${formatTime(correction.to)}, so the times of its revisions may be too late. Choose a revision, which etcd-cluster history shows. If the clock was still right at your time, choose ${formatChoices([pointAt(history, { revision, time })])}`,
         );
     }
     if (next && next.notBefore > 0 && next.notBefore + TOLERANCE < time) {
         throw new NotRestorable(
-            `the archiver was not watching from ${formatTime(next.notBefore)} to ${formatTime(next.time)}, so it does not know when those revisions were written. Choose a revision, a later time, or ${offer([pointAt(history, { revision, time: next.notBefore })])}`,
+            `the archiver was not watching from ${formatTime(next.notBefore)} to ${formatTime(next.time)}, so it does not know when those revisions were written. Choose a revision, a later time, or ${formatChoices([pointAt(history, { revision, time: next.notBefore })])}`,
         );
     }
     return pointAt(history, { revision, time });

@@ -15,7 +15,7 @@ export interface Step {
     /** Absent if it is too large for a pipeline. */
     encoded?: Buffer;
     /** A comparison that holds after this step, and at no earlier moment of its wave. */
-    proof?: object;
+    postcondition?: object;
 }
 
 /**
@@ -27,18 +27,18 @@ export class Wave {
     private readonly putKeys = new Set<string>();
 
     /** Whether this revision may follow. Otherwise it must begin the next wave. */
-    takes(bytes: number): boolean {
+    accepts(bytes: number): boolean {
         const last = this.steps.at(-1);
-        return !last || (Boolean(last.proof && last.encoded) && this.steps.length < MAX_WAVE && isSmall(bytes));
+        return !last || (Boolean(last.postcondition && last.encoded) && this.steps.length < MAX_WAVE && isSmall(bytes));
     }
 
     add(revision: number, events: Event[], ttls: Step["ttls"], bytes: number): void {
-        const guard = this.steps.at(-1)?.proof;
+        const guard = this.steps.at(-1)?.postcondition;
         const request = { compare: guard ? [guard] : [], success: toOperations(events) };
         events.filter(({ isDelete }) => !isDelete).forEach(({ kv }) => this.putKeys.add(kv.key.toString("latin1")));
         const { isDelete, kv } = events.at(-1)!;
         // A key that was put in this wave may have been absent before, too.
-        const isProof = !isDelete || !this.putKeys.has(kv.key.toString("latin1"));
+        const isConclusive = !isDelete || !this.putKeys.has(kv.key.toString("latin1"));
         const encoded = isSmall(bytes) ? encode(REQUEST, request) : undefined;
         this.steps.push({
             revision,
@@ -46,7 +46,9 @@ export class Wave {
             ttls,
             request,
             encoded: encoded && encoded.length <= MAX_REQUEST_BYTES ? encoded : undefined,
-            proof: isProof ? { target: MOD_REVISION, key: kv.key, modRevision: isDelete ? 0 : revision } : undefined,
+            postcondition: isConclusive
+                ? { target: MOD_REVISION, key: kv.key, modRevision: isDelete ? 0 : revision }
+                : undefined,
         });
     }
 }

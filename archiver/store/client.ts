@@ -70,9 +70,9 @@ export const upload = (file: string, target: string, options?: Omit<Upload, "tar
 export const download = async (files: { path: string }[]): Promise<(Buffer | undefined)[]> =>
     files.length === 0 ? [] : call("get", { paths: files.map(({ path }) => path) });
 
-export const read = async (file: StoredFile): Promise<Buffer> => existing(file, (await download([file]))[0]);
+export const read = async (file: StoredFile): Promise<Buffer> => requireContent(file, (await download([file]))[0]);
 
-export function existing({ path }: StoredFile, content?: Buffer): Buffer {
+export function requireContent({ path }: StoredFile, content?: Buffer): Buffer {
     if (!content) {
         throw new StoreError("missing", `${path} is no longer in the store`);
     }

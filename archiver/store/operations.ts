@@ -34,7 +34,7 @@ async function* list({ directory, depth = 1, only }: Listing, context: Context):
         if (!isMissing(error)) {
             throw error;
         }
-        if (!(await hasRealDirectories(context))) {
+        if (!(await detectRealDirectories(context))) {
             const cause = "the store answers 404. Check the bucket's name and the endpoint";
             throw new StoreError("store", `cannot list files in ${remoteName("")}: ${cause}`);
         }
@@ -44,11 +44,11 @@ async function* list({ directory, depth = 1, only }: Listing, context: Context):
 const isMissing = (error: unknown): boolean => error instanceof StoreError && error.code === "missing";
 
 /** Only Azure's hierarchical namespace answers 404 for a directory without files. A SAS may forbid listing its container. */
-async function hasRealDirectories(context: Context): Promise<boolean> {
+async function detectRealDirectories(context: Context): Promise<boolean> {
     const container = variable("DESTINATION").split("/")[0]!;
     return (
         process.env.RCLONE_CONFIG_STORE_TYPE === "azureblob" &&
-        finished(rclone(context, "list", ["lsf", "--dirs-only", container])).then(
+        runToEnd(rclone(context, "list", ["lsf", "--dirs-only", container])).then(
             () => true,
             (error: Error) => /\b403\b|Authorization/.test(error.message),
         )
@@ -72,19 +72,19 @@ async function put({ target, patience = MINUTE, isRetry = false }: Upload, conte
     fs.mkdirSync(files);
     await fs.promises.writeFile(path.join(files, name), context.input);
     const sealed = process.env.ENCRYPTED_WITH ? { key: "current", remote } : undefined;
-    const place = sealed ? "sealed:" : remote;
+    const destination = sealed ? "sealed:" : remote;
     const once = ["--retries=1", "--low-level-retries=1", `--timeout=${patience}ms`, `--contimeout=${patience}ms`];
     const copy = (...args: string[]) =>
-        finished(rclone(context, "put", ["copy", ...once, ...args], { sealed, input: [name], timeout: MINUTE }));
-    const isStored = async () => {
+        runToEnd(rclone(context, "put", ["copy", ...once, ...args], { sealed, input: [name], timeout: MINUTE }));
+    const checkStored = async () => {
         const back = path.join(context.directory, "back");
-        await copy("--no-traverse", "--files-from-raw=-", place, back);
+        await copy("--no-traverse", "--files-from-raw=-", destination, back);
         return fs.readFileSync(path.join(back, name)).equals(fs.readFileSync(path.join(files, name)));
     };
     try {
-        await copy("--no-check-dest", "--s3-no-head", "--s3-no-head-object", files, place);
+        await copy("--no-check-dest", "--s3-no-head", "--s3-no-head-object", files, destination);
     } catch (error) {
-        if (!isRetry || !(await isStored().catch(() => false))) {
+        if (!isRetry || !(await checkStored().catch(() => false))) {
             throw error;
         }
     }
@@ -109,14 +109,14 @@ async function* get({ paths }: { paths: string[] }, context: Context): AsyncGene
         }
     };
     for (const key of new Set(paths.map(encryptionKeyId))) {
-        const wanted = paths.filter((file) => encryptionKeyId(file) === key).map(withoutKey);
+        const names = paths.filter((file) => encryptionKeyId(file) === key).map(withoutKey);
         const sealed = key ? { key, remote } : undefined;
         const options = ["--no-traverse", "--transfers=8", "--buffer-size=0", "--files-from-raw=-"];
         const args = ["copy", ...options, key ? "sealed:" : remote, files];
-        const copy = (input: string[]) => finished(rclone(context, "get", args, { input, sealed, onLog }));
-        await copy(wanted).catch(async (error: unknown) => {
-            const others = wanted.filter((file) => !unreadable.has(file));
-            if (others.length === wanted.length) {
+        const copy = (input: string[]) => runToEnd(rclone(context, "get", args, { input, sealed, onLog }));
+        await copy(names).catch(async (error: unknown) => {
+            const others = names.filter((file) => !unreadable.has(file));
+            if (others.length === names.length) {
                 throw error;
             }
             if (others.length > 0) {
@@ -132,7 +132,7 @@ async function* get({ paths }: { paths: string[] }, context: Context): AsyncGene
 
 async function remove({ paths }: { paths: string[] }, context: Context): Promise<void> {
     const args = ["delete", "--no-traverse", "--files-from-raw=-", remoteName("", ...paths)];
-    await finished(rclone(context, "delete", args, { input: paths, timeout: 20 * MINUTE }));
+    await runToEnd(rclone(context, "delete", args, { input: paths, timeout: 20 * MINUTE }));
 }
 
 /** The fingerprints of the encryption keys that the Secret has now, as archive_fingerprint computes them. */
@@ -174,7 +174,7 @@ async function step({ step, directory, name = "" }: StepRequest): Promise<void> 
 /** Ends the container. */
 const stop = (): Promise<void> => process.exit(0);
 
-async function finished(output: AsyncIterator<string>): Promise<void> {
+async function runToEnd(output: AsyncIterator<string>): Promise<void> {
     while (!(await output.next()).done) {
         // Only a listing prints anything.
     }

@@ -7,18 +7,20 @@ import * as path from "path";
 import { HOUR, variable, workPath } from "../support";
 import { StoreError } from "./wire";
 
-const WHOLE = { recursive: true, force: true, maxRetries: 3 };
+const RECURSIVELY = { recursive: true, force: true, maxRetries: 3 };
 
 /** A command that is interrupted must not leave a copy of the database behind. */
 const directories = new Set<string>();
-process.on("exit", () => directories.forEach((directory) => fs.rmSync(directory, WHOLE)));
+process.on("exit", () => directories.forEach((directory) => fs.rmSync(directory, RECURSIVELY)));
 
 /** Runs `work` with an empty directory that both containers can use. */
 export async function inDirectory<T>(work: (directory: string) => Promise<T>): Promise<T> {
     fs.mkdirSync(workPath("archiver"), { recursive: true });
     const directory = fs.mkdtempSync(workPath("archiver", "work-"));
     directories.add(directory);
-    return work(directory).finally(() => fs.promises.rm(directory, WHOLE).then(() => directories.delete(directory)));
+    return work(directory).finally(() =>
+        fs.promises.rm(directory, RECURSIVELY).then(() => directories.delete(directory)),
+    );
 }
 
 export function startScript(

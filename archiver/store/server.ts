@@ -31,11 +31,8 @@ async function serve(socket: net.Socket): Promise<void> {
             await send(socket, { kind: "item", item });
         }
     } catch (error) {
-        last = {
-            kind: "error",
-            code: error instanceof StoreError ? error.code : "internal",
-            message: errorMessage(error),
-        };
+        const code = error instanceof StoreError ? error.code : "internal";
+        last = { kind: "error", code, message: errorMessage(error) };
     }
     await send(socket, last ?? { kind: "end" }).catch(() => {});
     socket.destroy();

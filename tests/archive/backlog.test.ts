@@ -20,7 +20,8 @@ async function fallBehind(site: Site) {
     await members.put("leased", "", (await members.call("lease/grant", { TTL: 900, ID: 7 })).ID);
     await members.put("large", randomBytes(100_000));
     await members.call("kv/deleterange", { key: btoa("a") });
-    const [revision, keys] = [await members.revision(), await members.dump()];
+    const revision = await members.revision();
+    const keys = await members.dump();
     await members.flood(BACKLOG);
     return { revision, keys };
 }
@@ -74,7 +75,8 @@ describe("an archiver with a backlog", () => {
             await members.flood(300);
             await members.call("kv/deleterange", { key: btoa("a"), range_end: btoa("flood/2") });
             await archiver.caughtUp();
-            const [revision, keys] = [await members.revision(), await members.dump()];
+            const revision = await members.revision();
+            const keys = await members.dump();
             const watched = site.files().map((name) => [name, fs.readFileSync(site.fileOf(name))] as const);
             await members.put("b", "1");
             await archiver.caughtUp();
@@ -100,7 +102,8 @@ describe("an archiver with a backlog", () => {
             await archiver.caughtUp();
             site.store.intercept = (request) => (request.socket.destroy(), true);
             await members.flood(30, () => randomBytes(1 << 20));
-            const [revision, keys] = [await members.revision(), await members.dump()];
+            const revision = await members.revision();
+            const keys = await members.dump();
             await archiver.until("the outage", ({ problems }) => problems.length > 0);
             await members.put("a", "1");
             // The store accepts one of the waiting segments, and then only the newest, until they are protected.

@@ -25,7 +25,8 @@ describe("the archiver's program", () => {
                 await members.put("/a/empty", "");
                 await members.put("/a/large", "x".repeat(1_500_000));
                 await members.put("/a/lock", "old", ID);
-                const [point, then] = [await members.revision(), await members.values()];
+                const point = await members.revision();
+                const then = await members.values();
                 await members.call("kv/deleterange", { key: btoa("/a/e"), range_end: btoa("/a/s") });
                 for (const key of ["/a/changed", "/a/raced", "/a/added", "/a0"]) {
                     await members.put(key, "new");
@@ -76,7 +77,8 @@ describe("the archiver's program", () => {
 
     it("undoes the restore of a value that is more than half as large as a request may be", () =>
         Site.with({}, async (site) => {
-            const [restored, replaced] = ["r", "x"].map((letter) => letter.repeat(800_000));
+            const restored = "r".repeat(800_000);
+            const replaced = "x".repeat(800_000);
             await site.members.put("a", restored!);
             const { header } = await site.members.call("maintenance/status");
             const undo = JSON.stringify({ key: btoa("a"), past: btoa(replaced!), current: btoa(restored!) });

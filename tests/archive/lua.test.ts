@@ -25,7 +25,8 @@ end`;
 async function watchedAfterRestore(...clusterState: string[]): Promise<string[]> {
     const members = await Members.start();
     try {
-        const [snapshot, revision] = [path.join(members.directory, "snapshot.db"), await members.put("a", "old")];
+        const snapshot = path.join(members.directory, "snapshot.db");
+        const revision = await members.put("a", "old");
         const env = { ETCDCTL_USER: "root", ETCDCTL_PASSWORD: members.password };
         await must([`${members.bin}/etcdctl`, `--endpoints=${members.url()}`, "snapshot", "save", snapshot], { env });
         const [bump] = new Shell(["member/start"])

@@ -20,7 +20,8 @@ describe("an archive", () => {
                 await members.put("lock", "", (await members.call("lease/grant", { TTL: 900, ID: 7 })).ID);
                 await members.flood(300);
                 await members.call("kv/deleterange", { key: btoa("flood/1"), range_end: btoa("flood/2") });
-                const [revision, keys] = [await members.revision(), await members.dump()];
+                const revision = await members.revision();
+                const keys = await members.dump();
                 await old.caughtUp();
                 await old.terminate();
                 await site.assertRestores();

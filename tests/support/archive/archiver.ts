@@ -87,7 +87,8 @@ export class Pod {
 
     /** Waits until the store has a base and every write so far. */
     async caughtUp(limit?: number): Promise<ArchiveStatus> {
-        const [revision, since] = [await this.site.members.revision(), Date.now()];
+        const revision = await this.site.members.revision();
+        const since = Date.now();
         const isStored = (status: ArchiveStatus) => Date.now() - status.lagSeconds * 1000 > since + 100;
         return this.until(
             "the upload",

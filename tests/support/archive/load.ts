@@ -17,7 +17,8 @@ export class PacedWrites {
         let offered = 0;
         this.timer = setInterval(() => {
             while (offered < ((performance.now() - this.began) * perSecond) / 1000) {
-                const [key, sent] = [`${this.prefix}${offered++}`, performance.now()];
+                const key = `${this.prefix}${offered++}`;
+                const sent = performance.now();
                 if (this.pending < MAX_PENDING) {
                     this.pending++;
                     write(key)

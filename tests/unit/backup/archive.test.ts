@@ -21,7 +21,9 @@ import { validated, warningsOf } from "../../support/unit/validation";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
 const { backup } = CONFIGURATIONS.continuous;
-const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
+const MINUTE = 60_000;
+const HOUR = 3_600_000;
+const DAY = 86_400_000;
 
 const registered = async (args: EtcdClusterArgs): Promise<any[]> => (await registerCluster(args))[1];
 

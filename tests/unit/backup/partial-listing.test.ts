@@ -18,7 +18,8 @@ import { OPERATIONS, type Listing } from "../../../archiver/store/operations";
 import { serveStore } from "../../../archiver/store/server";
 import { GeneratedHistory } from "../../support/archive/generated";
 
-const [MINUTE, HOUR] = [60_000, 3_600_000];
+const MINUTE = 60_000;
+const HOUR = 3_600_000;
 const START = Date.parse("2026-01-01T00:00:00Z");
 
 const files = new Map<string, Buffer>();

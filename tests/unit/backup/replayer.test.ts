@@ -52,7 +52,7 @@ async function replay(etcd: Etcd, changes: string[], send: (requests: object[]) 
     };
     for (let index = 0; index < changes.length;) {
         const wave = new Wave();
-        for (; index < changes.length && wave.takes(1); index++) {
+        for (; index < changes.length && wave.accepts(1); index++) {
             const kv = { key: Buffer.from(changes[index]!.replace("-", "")), value: Buffer.of(), lease: "0" };
             wave.add(index + 2, [{ isDelete: changes[index]!.startsWith("-"), kv: kv as never }], {}, 1);
         }
