@@ -3,7 +3,7 @@ import * as fs from "fs";
 
 import { workPath } from "./support";
 
-/** The latest value, or "". */
+/** Returns the key's latest value, or "" if none was recorded. */
 export function readFact(key: string): string {
     const lines = fs.existsSync(workPath("facts")) ? fs.readFileSync(workPath("facts"), "utf8").split("\n") : [];
     const line = lines.reverse().find((each) => each.startsWith(`${key} `));
@@ -13,7 +13,7 @@ export function readFact(key: string): string {
 export const recordFact = (key: string, value: string): void =>
     fs.appendFileSync(workPath("facts"), `${key} ${value.replace(/\s/g, " ")}\n`);
 
-/** Ends this container once place.sh has ended. */
+/** Exits this process once place.sh, the last step of the restore, has ended. */
 export function exitWithRestore(): void {
     setInterval(() => {
         if (readFact("ended") !== "") {

@@ -27,7 +27,7 @@ if (name === "record") {
 } else if (name === "courier") {
     courier();
 } else {
-    // Exiting stops the temporary etcd.
+    // process.exit runs the exit handlers, which kill the temporary etcd.
     process.once("SIGTERM", () => process.exit(1));
     COMMANDS[name]!(...args)
         .then(() => process.stdout.write(`${END}\n`))

@@ -1,4 +1,4 @@
-/** What the archiver's program and the `etcd-cluster` command exchange, as lines of JSON. Keys and values are in base64. */
+/** The JSON lines that the archiver and the `etcd-cluster` command exchange. Keys and values are in base64. */
 
 /** The last line of a complete answer. A stream through the API server can end early without an error. */
 export const END = "end";
@@ -6,7 +6,7 @@ export const END = "end";
 /** The exit code for a target that the user must change. */
 export const EXIT_NOT_RESTORABLE = 3;
 
-/** Times are in milliseconds. */
+/** The response of the archiver's /status endpoint. Times are in milliseconds. */
 export interface ArchiveStatus {
     /** Every write that was acknowledged more than this many seconds ago is in the store. */
     lagSeconds: number;
@@ -14,9 +14,9 @@ export interface ArchiveStatus {
     /** Without a base, nothing of the current history can be restored. */
     hasBase: boolean;
     verified?: { revision: number; time: number };
-    /** When a verification last passed. Unlike `verified`, it outlasts a catch-up or a loss. */
+    /** When a verification last passed. Unlike `verified`, this is kept after skipped revisions or a loss in the store. */
     lastVerifiedAt?: number;
-    /** No write up to this time has a later revision of this history. */
+    /** Every write up to `time` has at most this revision of this history. */
     current?: { history: string; revision: number; time: number };
     /** How many earlier revisions have no segment yet. */
     backlog?: number;
@@ -38,7 +38,7 @@ export interface ListedWindow {
     clusterId: string;
     from: ListedPoint;
     to: ListedPoint;
-    /** Why its history began. */
+    /** Why the window's history began. */
     reason: string;
 }
 
@@ -60,7 +60,7 @@ export interface Difference {
     hasLease?: true;
 }
 
-/** The most that a write adds to the database file, which has pages of 4 KiB. `past` is the value that is written. */
+/** An upper bound for how much writing the value `past` grows the database file, which has pages of 4 KiB. */
 export function estimateGrowth({ key, past = "" }: Difference): number {
     const bytes = 64 + 0.75 * (key.length + past.length);
     return bytes < 512 ? 1.25 * bytes : bytes + Math.min(bytes, 4096);

@@ -52,7 +52,7 @@ export class Timer {
     }
 }
 
-/** The error of a recurring task. It is logged when it changes, and shown in the status until the task succeeds. */
+/** The last error of a recurring task. It is logged when it changes, and shown in the status until the task succeeds. */
 export class LastError {
     text?: string;
 

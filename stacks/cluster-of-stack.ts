@@ -18,7 +18,7 @@ import { unknownOutput } from "../components/etcd-cluster/util/sdk-internals";
 import { targetOf, type Target } from "./kubeconfig";
 import { PIN_TYPE, type ConfigLayout } from "./records";
 
-/** Stored in state. `ambient` means that the stack named no context and used the current one. */
+/** The pin's inputs in the stack's state. `ambient` means that the stack named no context and used the current one. */
 interface RecordedCluster {
     cluster?: string;
     ambient?: true;
@@ -33,7 +33,6 @@ const contextCommand = (target?: Target) =>
     `  ${setCommand("kubernetes:context", target?.context ? quoted(target.context) : "NAME")}`;
 const ACCEPTED_CLUSTER_KEY = "stack:kubernetesCluster";
 
-/** The error for a new stack that names no context. */
 export function unnamedContextError(target?: Target): string {
     const now = target
         ? `The current context is ${target.context} (${target.server}). To use it:`
@@ -45,7 +44,6 @@ export function unnamedContextError(target?: Target): string {
     ].join("\n");
 }
 
-/** The warning for an existing stack that names no context. */
 export function unnamedContextWarning(target?: Target): string {
     return `this stack does not name its Kubernetes context, so it uses the current one. On the wrong cluster, pulumi refresh and pulumi destroy would drop its resources from the state. To name the context:\n${contextCommand(target)}`;
 }
@@ -80,7 +78,7 @@ export function clusterChangedError(
 interface Selected extends RecordedCluster {
     target?: Target;
     isExplicit: boolean;
-    /** A preview may not know the kubeconfig yet. The update does. */
+    /** True in a preview that does not know the kubeconfig yet. The update always knows it. */
     isUnknown: boolean;
 }
 
@@ -123,7 +121,7 @@ class ClusterOfStack extends pulumi.ComponentResource {
             ...layout,
             cluster: selected.then(({ cluster, isUnknown }) => (isUnknown ? unknownOutput() : cluster)),
             ambient: selected.then(({ ambient }) => ambient),
-            // Hooks run only for a change, so a wrong value of the key must be one.
+            // Hooks run only if an input changes, so a wrong value of ACCEPTED_CLUSTER_KEY must change one.
             mismatch: selected.then(({ cluster = accepted }) => (cluster === accepted ? undefined : accepted)),
         };
         super(PIN_TYPE, "kubernetes", inputs, { hooks: { beforeCreate: [hook], beforeUpdate: [hook] } });
@@ -160,7 +158,7 @@ export function onClusterOfStack<T extends pulumi.Resource>(
     return created;
 }
 
-/** Runs only on create, so existing stacks get the warning instead. */
+/** A hook that refuses a stack without a named context. It runs only on create, so existing stacks get the warning instead. */
 function refuseUnnamed(selected: Promise<Selected>): pulumi.ResourceHook {
     return resourceHook("kubernetes-cluster-named", async () => {
         const { ambient, target } = await selected;

@@ -8,7 +8,7 @@ import { KEYS } from "../components/etcd-cluster/features";
 import { Project } from "./project";
 import { conversionWarnings } from "./yaml-conversions";
 
-/** The names of this repository's project, of the repository and of the package, which users mistake for their prefix. */
+/** Prefixes that users mistake for their own: the names of this repository's project, the repository and the package. */
 const LIKELY_PREFIXES = ["etcd", "pulumi-etcd", "etcd-cluster"];
 
 export function warnAboutConfig(namespace: string, args: EtcdClusterArgs, ownKeys: string[]): void {
@@ -24,7 +24,7 @@ export function warnAboutConfig(namespace: string, args: EtcdClusterArgs, ownKey
     warnings.forEach((warning) => void pulumi.log.warn(warning));
 }
 
-/** If the settings have a namespace of their own, a line that was copied from the manual sets a key of the project instead. */
+/** Warns of keys with the wrong prefix. With `configNamespace`, a command from the manual sets a key of the project instead. */
 export function prefixWarnings(keys: string[], namespace: string, project = namespace): string[] {
     return keys.flatMap((fullKey) => {
         const [prefix = "", key = ""] = fullKey.split(":");
@@ -37,7 +37,7 @@ export function prefixWarnings(keys: string[], namespace: string, project = name
     });
 }
 
-/** The stack may keep its configuration elsewhere. */
+/** Returns "" for an unreadable file, because the stack may keep its configuration elsewhere. */
 function readIfPossible(file: string): string {
     try {
         return fs.readFileSync(file, "utf8");

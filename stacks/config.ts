@@ -37,7 +37,7 @@ export function argsOfConfig(texts: Record<string, string | undefined>): EtcdClu
     return normalized(Object.fromEntries(entries.filter(([, value]) => value !== undefined)));
 }
 
-/** Undefined for the placeholders that mean "not set" in Pulumi.yaml, such as 0, {} and []. */
+/** Converts a key's text. Returns undefined for the placeholders that mean "not set" in Pulumi.yaml, such as 0, {} and []. */
 function valueOf(text: string, setting?: AnySetting): unknown {
     switch (setting?.kind) {
         case "integer": {

@@ -22,7 +22,7 @@ export function describeAndExit(
 ): EtcdCluster {
     const exited = Promise.resolve().then(async (): Promise<never> => {
         fs.writeFileSync(file, JSON.stringify(await describe(cluster, layout, args)));
-        // After a success, the preview would list the deletion of every resource that is not registered yet.
+        // Exit with a failure, or the preview would list the deletion of every resource that is not registered yet.
         process.exit(1);
     });
     const clients = Object.fromEntries(Object.keys(args.clients ?? {}).map((name) => [name, { admin: true }]));

@@ -33,10 +33,9 @@ interface Kubeconfig {
     users?: { name: string; user: object }[];
 }
 
-/** The CA of the cluster that a pod runs on. */
 const IN_CLUSTER_CA = "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt";
 
-/** Undefined if the settings select no cluster. The provider then reports what is missing. */
+/** Returns undefined if the settings select no cluster. The provider then reports what is missing. */
 export function targetOf(settings: ProviderSettings, env: NodeJS.ProcessEnv = process.env): Target | undefined {
     const config = readKubeconfig(settings, env);
     if (!config) {
@@ -48,7 +47,7 @@ export function targetOf(settings: ProviderSettings, env: NodeJS.ProcessEnv = pr
     return cluster?.server === undefined ? undefined : { context, ...identify(cluster.server, readAuthority(cluster)) };
 }
 
-/** All files as one, in which the first entry of a name counts. Undefined if no file is readable. */
+/** Merges the kubeconfig files, with the entries of earlier files first. Returns undefined if no file is readable. */
 export function readKubeconfig(
     settings: ProviderSettings,
     env: NodeJS.ProcessEnv = process.env,
@@ -78,13 +77,13 @@ function readKubeconfigFiles({ kubeconfig }: ProviderSettings, env: NodeJS.Proce
     return files.flatMap((file) => tryParse(() => fs.readFileSync(file, "utf8"), path.dirname(file)));
 }
 
-/** On Windows, HOME may be set without being the user's profile. kubectl then uses the first that has the file. */
+/** On Windows, HOME may differ from the user's profile. kubectl then uses the first of the two that has a kubeconfig. */
 function defaultKubeconfig({ HOME }: NodeJS.ProcessEnv): string {
     const inHome = path.join(HOME ?? os.homedir(), ".kube/config");
     return process.platform === "win32" && !fs.existsSync(inHome) ? path.join(os.homedir(), ".kube/config") : inHome;
 }
 
-/** `read` may throw, for a missing or unreadable file or a directory. */
+/** Returns no kubeconfig if it is malformed or `read` throws, as for a missing file or a directory. */
 function tryParse(read: () => string, directory: string): Kubeconfig[] {
     let config: Kubeconfig | null;
     try {
@@ -113,7 +112,7 @@ function readAuthority(cluster: Cluster): string | undefined {
     return file && fs.existsSync(file) ? fs.readFileSync(file, "utf8") : undefined;
 }
 
-/** A pod has no context that could be switched. */
+/** The cluster that this pod runs on, if any. A pod has no context that could be switched. */
 function readInClusterTarget(env: NodeJS.ProcessEnv): Target | undefined {
     const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = "443" } = env;
     return host && fs.existsSync(IN_CLUSTER_CA)
@@ -132,7 +131,7 @@ function identify(server: string, authority: string | undefined): { server: stri
     return { server, id };
 }
 
-/** Independent of the order and formatting of the certificates. */
+/** Hashes a CA bundle, independent of the order and formatting of its certificates. */
 function fingerprint(pem: string): string {
     const blocks = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
     const certificates = blocks.map(certificateFingerprint).sort();

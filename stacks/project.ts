@@ -13,7 +13,7 @@ interface ProjectFile {
 
 const EXTENSIONS = ["yaml", "yml", "json"];
 
-/** Pulumi itself reports a file that is malformed. */
+/** Treats a missing or malformed file as empty, because Pulumi itself reports a malformed one. */
 function readFile(file: string): ProjectFile {
     try {
         return parseYaml(fs.readFileSync(file, "utf8")) ?? {};
@@ -67,7 +67,7 @@ export class Project {
         return text === String(value) || (/^[[{]/.test(text ?? "") && isDeepStrictEqual(parseYaml(text!), value));
     }
 
-    /** Both kinds of file may leave out the project's own prefix. */
+    /** Pulumi.yaml and a stack's config file may both omit the project's own prefix from a key. */
     private entryIn({ config }: ProjectFile, fullKey: string): unknown {
         const [namespace, key] = fullKey.split(":");
         return config?.[fullKey] ?? (namespace === this.name ? config?.[key!] : undefined);

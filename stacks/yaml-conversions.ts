@@ -45,7 +45,7 @@ function conversionsIn(node: unknown, value: unknown, where: string): Conversion
         : [];
 }
 
-/** False for an unrelated value, which the program gets if `--config-file` names another file. */
+/** Whether YAML reads `written` as `read`. The two may be unrelated if `--config-file` names another file. */
 function isConversion(written: string, read: string): boolean {
     const digits = written.replaceAll("_", "");
     const isNumber =

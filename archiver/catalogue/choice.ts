@@ -1,4 +1,4 @@
-/** Which backup a restore takes. For the restore Job, scripts/backup/lib/choice.sh has the same rules. */
+/** Chooses the backup for a restore. For the restore Job, scripts/backup/lib/choice.sh has the same rules. */
 import { byAge, parsePointName } from "./names";
 
 export interface Candidate {
@@ -8,7 +8,7 @@ export interface Candidate {
     name: string;
 }
 
-/** `ambiguous`: an earlier backup has a higher revision than this one, so its discarded writes might be meant. */
+/** `ambiguous`: an older backup has a higher revision, so the user may want the writes that a rollback discarded. */
 export type Choice = { outcome: "chosen" | "ambiguous"; name: string } | { outcome: "none" };
 
 /**

@@ -37,13 +37,13 @@ export interface LoginsFile extends StoredFile {
     authRevision: number;
 }
 
-/** Times in a history never decrease, so all that it has up to `from` may be too late. */
+/** The clock was set back from `from` to `to`. A history's times never decrease, so those up to `from` may be too late. */
 export interface ClockCorrection {
     from: number;
     to: number;
 }
 
-/** Every reason but `first` is a gap. */
+/** Why a history began. Every reason but `first` means a gap after the previous history. */
 export const REASONS = {
     first: "archiving began",
     compacted: "the members compacted revisions that were not archived yet",
@@ -62,7 +62,7 @@ export interface History extends Moment {
 /** A history with its files, oldest first. */
 export interface Contents extends History {
     bases: Backup[];
-    /** The names of the directories with its segments. */
+    /** The names of the hour directories, which hold the segments. */
     hours: string[];
     segments: Segment[];
     logins: LoginsFile[];
@@ -71,7 +71,7 @@ export interface Contents extends History {
     listedUpTo?: number;
     /** The next history of the same cluster ID. */
     successor?: History;
-    /** From the running archiver: no write up to this time has a later revision. The store cannot show that. */
+    /** Every write up to `time` has at most this revision. Only the running archiver knows this, not the store. */
     current?: Moment;
 }
 
@@ -173,6 +173,6 @@ function addFile({ hours, segments, logins, corrections }: Contents, file: Store
 export const endOfRun = (segments: Segment[], revision: number): number =>
     segments.reduce((end, { first, last }) => (first <= end + 1 ? Math.max(end, last) : end), revision);
 
-/** The effort of replaying a segment, in small revisions. */
+/** Estimates the cost of replaying a segment. One unit is the cost of one small revision. */
 export const replayWork = ({ first, last, size }: Pick<Segment, "first" | "last" | "size">): number =>
     10 + last - first + size / 2048;

@@ -13,7 +13,7 @@ export interface Moment {
 }
 
 export interface StoredFile {
-    /** Below the directory of the cluster's name. A directory's path ends with a slash. */
+    /** Relative to the store's directory for the cluster's name. A directory's path ends with a slash. */
     path: string;
     size: number;
 }
@@ -21,12 +21,12 @@ export interface StoredFile {
 export interface Backup extends Moment {
     name: string;
     clusterId: string;
-    /** The manifest comes first. */
+    /** The paths of the manifest and the snapshot, in that order. */
     files: string[];
     sizes: number[];
 }
 
-/** The fields that programs read. Older backups lack some, and anyone who can write to the store may have changed them. */
+/** The manifest's fields that programs read. Older backups lack some, and any writer to the store may have changed them. */
 export interface Manifest {
     revision?: number;
     size?: number;
@@ -38,7 +38,7 @@ export interface Manifest {
     reason?: string;
 }
 
-/** The UID of a base begins with this. By that, the retention of scheduled backups leaves it to the archiver. */
+/** The prefix of a base's UID. The retention of scheduled backups skips such backups, and leaves them to the archiver. */
 export const BASE_UID = "00000000";
 
 const NAME = /^(\d{8}T\d{6}Z)-(\d+)-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$/;
@@ -50,7 +50,7 @@ export const formatStamp = (time: number): string => new Date(time).toISOString(
 export const formatPointName = ({ time, revision }: Moment, id: string): string =>
     `${formatStamp(time)}-${revision}-${id}`;
 
-/** The parts of a name. `id` is the UID of the pod that took the backup, or the ID of a history. */
+/** Parses the name of a backup or a point. `id` is the UID of the pod that took the backup, or the ID of a history. */
 export function parsePointName(name: string): (Moment & { id: string }) | undefined {
     const [, stamp, revision, id] = NAME.exec(name) ?? [];
     const time = Date.parse(stamp?.replace(/^(....)(..)(..T..)(..)/, "$1-$2-$3:$4:") ?? "");
@@ -83,7 +83,7 @@ export function groupBackups(files: StoredFile[]): Backup[] {
     return [...found.values()].filter((backup) => backup.files.filter(Boolean).length === 2).sort(byAge);
 }
 
-/** Undefined unless the text is a JSON object. */
+/** Returns undefined unless the text is a JSON object. */
 export function parseManifest(text: string): Manifest | undefined {
     try {
         const value: unknown = JSON.parse(text);

@@ -8,7 +8,7 @@ export interface Window {
     to: Moment;
 }
 
-/** Oldest first. */
+/** Returns the history's windows, oldest first. */
 export function findWindows(history: Contents): Window[] {
     const { bases, segments, current } = history;
     const windows: Window[] = [];

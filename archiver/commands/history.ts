@@ -12,7 +12,7 @@ import { Watch } from "../record/watch";
 import { log, errorMessage, formatTime, SECOND, Timer } from "../support";
 import { emit } from "./queries";
 
-/** A longer watch would slow the member. */
+/** The most revisions to read from a member. A longer watch would slow the member. */
 const MAX_UNARCHIVED = 10_000;
 const PROGRESS_INTERVAL = 5 * SECOND;
 
@@ -45,7 +45,7 @@ export async function printHistory(encodedKey: string, clusterId: string, since:
     }
 }
 
-/** `until` is the last revision that has no segment. */
+/** Warns about missing revisions after `end`, up to and including `until`. */
 function warnAboutHole(end: number | undefined, until: Moment, since: number): void {
     if (end !== undefined && end < until.revision && until.time >= since) {
         log(
@@ -54,7 +54,7 @@ function warnAboutHole(end: number | undefined, until: Moment, since: number): v
     }
 }
 
-/** The segments in parts, from the last hour before `since` on. That hour shows whether the first one asked for follows a hole. */
+/** Yields the segments in batches. It starts one hour directory before `since`, to detect a hole at the start. */
 async function* listSegmentsSince(history: Contents, since: number): AsyncGenerator<Segment[]> {
     const earlier = history.hours.filter((hour) => isBefore(hour, since)).length;
     const reported = new Set<string>();
@@ -88,7 +88,7 @@ async function readSegments(history: Contents, since: number, use: Use): Promise
     return end ?? start;
 }
 
-/** These revisions get the current time. */
+/** Reads the revisions that are not archived yet from a member. Events carry no time, so they get the current time. */
 const readMembers = (clusterId: string, after: number, use: Use): Promise<void> =>
     withMember(async (etcd) => {
         const position = await etcd.position();

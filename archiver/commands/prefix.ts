@@ -1,4 +1,4 @@
-/** `compare` and `apply`: bring the keys below a prefix back to a point, in the live cluster. */
+/** `compare` and `apply`: restore the keys below a prefix to their values at a point, in the live cluster. */
 import { createInterface } from "readline";
 import { setTimeout as sleep } from "timers/promises";
 
@@ -12,7 +12,7 @@ import { resolve, parseTarget } from "../replay/target";
 import { log, MINUTE } from "../support";
 import { emit } from "./queries";
 
-/** Well below etcd's default limits of 128 operations and 1.5 MiB. */
+/** The size of one transaction, well below etcd's default limits of 128 operations and 1.5 MiB. */
 const BATCH = { keys: 32, bytes: 512 << 10 };
 const PAGE = { keys: 5000, bytes: 4 << 20 };
 const IMPOSSIBLE_REVISION = "-1";
@@ -77,7 +77,7 @@ function prefixRangeEnd(prefix: Buffer): Buffer {
     return end.length === 0 ? NUL : end.fill(end.at(-1)! + 1, end.length - 1);
 }
 
-/** Writes the differences on standard input, and prints the result of each batch. */
+/** Reads differences from standard input, writes their past values to etcd, and prints the result of each batch. */
 export function apply(clusterId: string, quota = "Infinity"): Promise<void> {
     return withMember(async (etcd) => {
         if ((await etcd.position()).clusterId !== clusterId) {
@@ -102,14 +102,14 @@ export function apply(clusterId: string, quota = "Infinity"): Promise<void> {
     });
 }
 
-/** Throws before a batch that could pass the limit. The plan has checked that too, but clients write meanwhile. */
+/** Returns a check that throws if a batch could exceed `limit`. The plan checked the space too, but clients keep writing. */
 function spaceGuard(etcd: Connection, limit: number): (batch: Difference[]) => Promise<void> {
     const fetchSize = async () => Number((await etcd.call("Maintenance/Status")).dbSize);
     let uncounted = 0;
     return async (batch) => {
         const growth = batch.reduce((sum, difference) => sum + estimateGrowth(difference), 0);
         if ((await fetchSize()) + uncounted + growth > limit) {
-            // The size includes a write only after etcd's next commit.
+            // dbSize includes a write only after etcd's next backend commit.
             await sleep(500);
             uncounted = 0;
             if ((await fetchSize()) + growth > limit) {
@@ -122,7 +122,7 @@ function spaceGuard(etcd: Connection, limit: number): (batch: Difference[]) => P
     };
 }
 
-/** An undo knows only the value that the key must still have. With both values in it, a request could be too large. */
+/** An undo has no mod revision, so this compares the live value. Comparing it in the transaction could exceed the request size. */
 async function fetchExpectedRevision(etcd: Connection, { key, current, modRevision }: Difference): Promise<string> {
     if (modRevision !== undefined || current === undefined) {
         return modRevision ?? "0";
@@ -131,7 +131,7 @@ async function fetchExpectedRevision(etcd: Connection, { key, current, modRevisi
     return live?.lease === "0" && live.value.toString("base64") === current ? live.modRevision : IMPOSSIBLE_REVISION;
 }
 
-/** Each key has its own condition. A key that already has the old value was written by an interrupted run. */
+/** Writes each key under its own condition. A key that already has its past value is no conflict: an interrupted run wrote it. */
 async function write(etcd: Connection, batch: Difference[]): Promise<Applied> {
     const expected = await Promise.all(batch.map((difference) => fetchExpectedRevision(etcd, difference)));
     const success = batch.map(({ key, past }, index) => ({

@@ -1,4 +1,4 @@
-/** What `etcd-cluster` asks about the archive. It runs these in the archiver's pod, which can reach the store. */
+/** `windows` and `resolve`: queries that `etcd-cluster` runs in the archiver's pod, which can reach the store. */
 import { once } from "events";
 
 import { REASONS, type Contents } from "../catalogue/histories";
@@ -17,7 +17,7 @@ export async function emit(value: object): Promise<void> {
     }
 }
 
-/** The archiver runs in the same container. Its status is read before the store, which may only have more by then. */
+/** Adds the running archiver's position to a listing. The status is read first, so the listing has all that it reports. */
 async function withStatus<T extends { histories: Contents[] }>(list: () => Promise<T>): Promise<T> {
     const current = await fetch(`http://127.0.0.1:${statusPort()}/status`, { signal: AbortSignal.timeout(MINUTE) })
         .then(async (response) => ((await response.json()) as ArchiveStatus).current)
@@ -36,7 +36,7 @@ export async function printWindows(): Promise<void> {
     }
 }
 
-/** A negative `selector` counts milliseconds back from now, on the clock that gave the revisions their times. */
+/** A negative `selector` counts milliseconds back from now, on this pod's clock, which also timestamps the revisions. */
 export async function printPoint(selector: string, clusterId: string): Promise<void> {
     const absolute = selector.startsWith("-") ? formatTime(Date.now() + Number(selector)) : selector;
     const point = await resolve(await withStatus(() => listAround(parseTarget(absolute))), absolute, clusterId);

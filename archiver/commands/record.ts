@@ -21,11 +21,11 @@ import { HOUR, log, MINUTE, SECOND, statusPort, Timer, LastError, variable, work
 
 /** A new pod replaces the old one only once it has caught up, and its store has a base. */
 const READY_LAG_SECONDS = 30;
-/** Within the pod's grace period. */
+/** How long the last uploads may take after SIGTERM. It must fit into the pod's termination grace period. */
 const FLUSH_TIMEOUT = 20 * SECOND;
 
 export function record(): void {
-    // The work directory outlives a container.
+    // The work directory may hold files from before a container restart.
     fs.rmSync(workPath("archiver"), { recursive: true, force: true, maxRetries: 3 });
     fs.mkdirSync(workPath("archiver"), { recursive: true });
     const startedAt = Date.now();
@@ -62,15 +62,15 @@ export function record(): void {
         }),
         repeat(recorder, "fill in the backlog", SECOND, canFillHole, async (writer) => {
             if (!(await backlog.fillOne(writer.history, () => !hasBase(recorder.writer!)))) {
-                // This reports the cause.
+                // No base follows the hole. The audit reports why, and a new base can fill it.
                 await audit.checkNewest(writer).finally(() => (bases.demand ??= { reason: "segments are missing" }));
             }
         }),
-        // The notes are renewed before they expire, so that a list of the windows does not have to wait for that.
+        // Refresh the hour cache before its entries expire, so that `windows` does not have to list those hours.
         repeat(recorder, "list the windows", HOUR, isSettled, () => listOutline(22 * HOUR).then(pruneHourCache)),
     ];
     if (mayDelete) {
-        // This also runs while uploads and bases fail, because the store may be full.
+        // Retention also runs while uploads and bases fail, because the store may be full.
         const deleteExpired = ({ history }: Writer) => applyRetention(history, window);
         lastErrors.push(repeat(recorder, "delete expired files", HOUR, () => true, deleteExpired));
     }
@@ -99,7 +99,7 @@ export function record(): void {
     });
 }
 
-/** Runs a task at that interval while etcd works, and at once for a new history. After a failure, it backs off. */
+/** Runs `task` every `interval` while the watch works, and at once for a new writer. It backs off after a failure. */
 function repeat(
     recorder: Recorder,
     name: string,
@@ -131,7 +131,7 @@ function repeat(
     return lastError;
 }
 
-/** A history is given up only after a second round has failed too, so that a race with a compaction causes no gap. */
+/** The verification abandons a history only after two failed rounds, so that a race with a compaction causes no gap. */
 function verificationTask(
     recorder: Recorder,
     bases: Bases,

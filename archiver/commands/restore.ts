@@ -15,7 +15,7 @@ import { log, errorMessage, formatTime, MINUTE, variable, workPath } from "../su
 
 export async function restore(): Promise<void> {
     try {
-        // This waits for the other container.
+        // The first request waits until the courier has started.
         await call("keys", undefined);
         recordFact("begun", "yes");
         exitWithRestore();
@@ -49,7 +49,7 @@ async function resolveConfirmedPoint(): Promise<[Archive, Point]> {
     const confirmation = readFact("confirmation");
     const [confirmed, confirmedCluster] = confirmation.split("@");
     const requested = readFact("selector") || variable("BACKUP_SELECTOR");
-    // The latest write has moved on since the user confirmed it.
+    // Use the confirmed point, because "latest" has advanced since the user confirmed it.
     const selector = requested === "latest" && confirmedCluster === clusterId ? confirmed! : requested;
     const archive = await listAround(parseTarget(selector), 1);
     const point = await resolve(archive, selector, clusterId);
@@ -62,7 +62,7 @@ async function resolveConfirmedPoint(): Promise<[Archive, Point]> {
     return [archive, point];
 }
 
-/** A restore discards the old revisions anyway, and with them the file might exceed the quota. */
+/** Compacts before it saves: a restore discards old revisions anyway, and with them the file might exceed the quota. */
 async function saveSnapshot({ etcd, replayer, caveats }: Rebuilt): Promise<string[]> {
     await replayer.compact(replayer.revision);
     await etcd.call("Maintenance/Defragment", {}, 20 * MINUTE);

@@ -1,4 +1,4 @@
-/** Reads as much of the archive as a question needs. */
+/** Lists only the parts of the archive that a query or a restore needs. */
 import { hourStamp, type Contents } from "../catalogue/histories";
 import type { Backup, Moment } from "../catalogue/names";
 import { findWindows } from "../catalogue/windows";
@@ -7,7 +7,7 @@ import { isBefore, listDirectories, listOverview, LOGINS, SKEW } from "./listing
 import { readCachedRuns, mergeRuns } from "./outline";
 import { fetchUsable, fetchUsableAmong } from "./usable";
 
-/** How many hours one listing covers. It bounds the memory. */
+/** How many hour directories one listing covers. The limit bounds the memory. */
 export const HOURS_AT_ONCE = 24;
 
 export interface Archive {
@@ -24,8 +24,8 @@ export interface Target {
 }
 
 /**
- * Of each history, the bases on either side of the target and the segments that lead to it. That decides whether the target can be
- * restored, and else which points are nearest. `spares` earlier bases can stand in for a damaged one.
+ * Lists, for each history, the bases on either side of the target and the segments that lead to it. These show whether the target
+ * can be restored, or else which points are nearest. `spares` is the number of earlier bases to add as fallbacks.
  */
 export async function listAround(target: Target, spares = 0): Promise<Archive> {
     const { histories: all, backups } = await listOverview();
@@ -48,10 +48,10 @@ function basesAround(bases: Backup[], { field, value }: Target, spares: number):
     return bases.slice(Math.max(0, earlier - 1 - spares), notLater + 1);
 }
 
-/** Undefined if the history has nothing up to the target. */
+/** The hour directories to list for the target, or undefined if the history has nothing up to the target. */
 function hoursFor({ bases, hours }: Contents, { field, value }: Target): string[] | undefined {
     if (!bases[0] || bases[0][field] > value) {
-        // Its last segment may show that another history's latest write is not the latest.
+        // This history's last segment may show that another history does not have the latest write.
         return value === Infinity ? hours.slice(-1) : undefined;
     }
     const until = field === "time" ? value : (bases.find(({ revision }) => revision >= value)?.time ?? Infinity);
@@ -61,7 +61,7 @@ function hoursFor({ bases, hours }: Contents, { field, value }: Target): string[
     return later.slice(0, upTo.length + 1);
 }
 
-/** Every history with the bases at the ends of its windows, and with runs in place of its segments. */
+/** Lists every history with only the bases at the ends of its windows, and with consecutive segments merged into runs. */
 export async function listOutline(maxAge = DAY): Promise<Contents[]> {
     const outlines: Contents[] = [];
     for (const history of (await listOverview()).histories) {

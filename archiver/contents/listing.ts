@@ -11,25 +11,25 @@ import { cacheHour } from "./outline";
 export const SKEW = 10 * MINUTE;
 export const LOGINS = "logins";
 
-/** The histories of a cluster with their bases, but without their files. */
+/** Lists the histories of a cluster ID with their bases, but without their hours or segments. */
 export async function listHistories(clusterId: string): Promise<Contents[]> {
     return groupHistories(await list({ directory: clusterId, depth: 2 }));
 }
 
-/** The same with their hours, for one cluster ID or for all, and every backup. */
+/** Lists the histories with their bases and hours, and every backup. Without a cluster ID, it covers all IDs. */
 export async function listOverview(clusterId = ""): Promise<{ histories: Contents[]; backups: Backup[] }> {
     const files = await list({ directory: clusterId, depth: clusterId ? 3 : 4 });
     return { histories: groupHistories(files), backups: groupBackups(files) };
 }
 
-/** The directories of a history's hours, oldest first. */
+/** Lists a history's hour directories, oldest first. */
 export const listHours = async ({ directory }: History): Promise<string[]> =>
     groupHistories(await list({ directory }))[0]?.hours ?? [];
 
 /** Whether all segments in an hour's directory ended before `time`. */
 export const isBefore = (hour: string, time: number): boolean => hour < hourStamp(time - SKEW);
 
-/** The history with its logins, its segments from `since` on, and at least its last segment. */
+/** Lists a history's logins files and its segments from `since` on. The last segment is always included. */
 export async function listSince(history: History, since: number): Promise<Contents> {
     const hours = await listHours(history);
     return listDirectories(history, [
@@ -38,7 +38,7 @@ export async function listSince(history: History, since: number): Promise<Conten
     ]);
 }
 
-/** The history with the files in these of its directories, and without bases. */
+/** Lists the files in the named subdirectories of a history. The result has no bases. */
 export async function listDirectories(history: History, names: string[]): Promise<Contents> {
     const { directory } = history;
     const listing = names.length > 1 ? { directory, only: names } : { directory: path.join(directory, ...names) };

@@ -1,6 +1,6 @@
 /**
- * Notes on the node's disk which revisions the last listing of each past hour showed. The list of windows is built from these
- * notes, because it needs every hour. A restore never relies on them.
+ * Caches on the node's disk which revisions each past hour directory holds, because the list of windows needs every hour. A restore
+ * never uses this cache.
  */
 import * as fs from "fs";
 import * as path from "path";
@@ -10,7 +10,7 @@ import { DAY, workPath } from "../support";
 
 interface CachedHour {
     time: number;
-    /** Each stands for an unbroken run of segments with one key, and has the name and time of the last. */
+    /** Each run merges consecutive segments with the same encryption key, and has the path and time of the last one. */
     runs: Segment[];
 }
 
@@ -39,22 +39,22 @@ export function cacheHour({ directory, segments }: Contents, hour: string): void
         fs.mkdirSync(workPath("hours"), { recursive: true });
         fs.writeFileSync(cachePath(own), JSON.stringify(entry));
     } catch {
-        // On a full disk, the hour is listed again.
+        // The disk may be full. Without a cache entry, the hour is listed again.
     }
 }
 
-/** Undefined if the hour was not listed within `maxAge`. */
+/** Returns undefined if the hour was not listed within `maxAge`. */
 export function readCachedRuns({ directory }: History, hour: string, maxAge: number): Segment[] | undefined {
     try {
         const { time, runs } = JSON.parse(fs.readFileSync(cachePath(`${directory}/${hour}`), "utf8")) as CachedHour;
         return Math.abs(Date.now() - time) < maxAge ? runs : undefined;
     } catch {
-        // There is none, or another process is writing it.
+        // The entry does not exist, or another process is writing it.
         return undefined;
     }
 }
 
-/** Call this after an upload. */
+/** Drops the cache entry of the hour directory that `file` was uploaded to. */
 export const invalidateHour = (file: string): void => fs.rmSync(cachePath(path.dirname(file)), { force: true });
 
 export function pruneHourCache(): void {

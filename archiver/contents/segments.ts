@@ -22,9 +22,9 @@ export const UNANSWERED = -1;
 
 export interface Revision {
     revision: number;
-    /** When the archiver saw it. Events carry no time. */
+    /** When the archiver received the revision. Watch events carry no time. */
     time: number;
-    /** If it was written while the archiver was behind, the time when that began. Otherwise 0. */
+    /** If the archiver was behind when it received the revision, the time when it was last current. Otherwise 0. */
     notBefore: number;
     events: Buffer[];
 }
@@ -32,14 +32,14 @@ export interface Revision {
 export interface Content {
     history: string;
     revisions: Revision[];
-    /** The granted TTL of each lease in the events, 0 if it had already ended, or UNANSWERED. A later segment then has it. */
+    /** The granted TTL of each lease in the events: 0 if the lease had ended, or UNANSWERED if a later segment has the TTL. */
     leases: Record<string, number>;
 }
 
-/** The archive itself is wrong, so trying again does not help. */
+/** The archive's content is wrong, so a retry does not help. */
 export class Damage extends Error {}
 
-/** Only one segment is missing, or the given one is damaged. The rest of the history stays right. */
+/** One segment is missing, or `segment` is damaged. The rest of the history is still valid. */
 export class BrokenSegment extends Damage {
     constructor(
         message: string,
@@ -49,12 +49,12 @@ export class BrokenSegment extends Damage {
     }
 }
 
-/** The limits of one download. Two are in memory at a time. */
+/** The limits of one download. Two batches are in memory at a time. */
 const BATCH = { bytes: 8 << 20, files: 500 };
 
 export const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
 
-/** It was written at this time or later. */
+/** The earliest time at which the revision can have been written. */
 export const earliestTime = ({ notBefore, time }: Revision): number => notBefore || time;
 
 export const hashEvents = ({ events }: Revision): string => sha256(Buffer.concat(events));
@@ -80,8 +80,8 @@ export function unpack(history: History, segment: Segment, bytes: Buffer): Conte
 }
 
 /**
- * Downloads the revisions after `from` up to `to`, and passes each to `use` once, in order. Segments overlap if two archivers ran
- * at once. They must then agree, and one can stand in for a damaged one. Returns the damage that was passed over.
+ * Downloads the revisions after `from` up to `to`, and passes each to `use` once, in order. Segments overlap if two archivers ran at
+ * once. They must then agree, and one can replace a damaged one. Returns an error for each damaged segment that was skipped.
  */
 export async function readRevisions(
     history: History,
@@ -128,7 +128,7 @@ export async function readRevisions(
     return skipped;
 }
 
-/** The content of the first of these segments that is not damaged. */
+/** Downloads the segments in order, and returns the content of the first one that is not damaged. */
 export async function readFirstIntact(history: History, [segment, ...others]: Segment[]): Promise<Content> {
     try {
         return unpack(history, segment!, await read(segment!));
@@ -140,14 +140,14 @@ export async function readFirstIntact(history: History, [segment, ...others]: Se
     }
 }
 
-/** Downloads the next batch while this one is used. */
+/** Yields each segment with its bytes, and downloads the next batch while the caller processes the current one. */
 async function* downloadInBatches(segments: Segment[]): AsyncGenerator<[Segment, Buffer]> {
     const batches = splitIntoBatches(segments);
     let next = download(batches[0] ?? []);
     for (const [index, batch] of batches.entries()) {
         const contents = await next;
         next = download(batches[index + 1] ?? []);
-        // Its failure counts only if that batch is reached.
+        // A failed prefetch is thrown only when its batch is awaited.
         next.catch(() => {});
         for (const segment of batch) {
             yield [segment, requireContent(segment, contents.shift())];

@@ -1,18 +1,17 @@
-/** A listed file may still be useless: its key may be gone, or it may not have the size that was uploaded. */
+/** Filters out listed files that a restore cannot read: their encryption key is gone, or their size differs from the upload. */
 import { encryptionKeyId, type Contents } from "../catalogue/histories";
 import { parseManifest, storedBytes, type Backup, type Manifest } from "../catalogue/names";
 import { call, download } from "../store/client";
 
 export interface Usable extends Contents {
-    /** Why files were left out, as sentences. */
     flaws: string[];
 }
 
-/** By name and size. A manifest is never rewritten. */
+/** Caches the manifests by backup name and manifest size. A manifest is never rewritten. */
 const manifests = new Map<string, Manifest>();
 const backupIdentity = ({ name, sizes }: Backup): string => `${name} ${sizes[0]!}`;
 
-/** The histories without the bases and segments that a restore could not read. */
+/** Returns the histories without their unreadable bases and segments. `flaws` has a sentence for each cause. */
 export async function fetchAllUsable(histories: Contents[]): Promise<Usable[]> {
     const keys = ["", ...(await call("keys", undefined))];
     await readManifests(histories.flatMap(({ bases }) => bases).filter((base) => !manifests.has(backupIdentity(base))));
@@ -38,7 +37,7 @@ export async function fetchAllUsable(histories: Contents[]): Promise<Usable[]> {
 
 export const fetchUsable = async (history: Contents): Promise<Usable> => (await fetchAllUsable([history]))[0]!;
 
-/** The same with only the bases that `choose` picks. It reads the other manifests only if one of those is not what its name says. */
+/** Keeps the usable bases that `choose` picks. It reads all manifests only if a pick is unusable or has another revision. */
 export async function fetchUsableAmong(
     histories: Contents[],
     choose: (history: Contents) => Backup[],

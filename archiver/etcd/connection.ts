@@ -11,7 +11,7 @@ import { decode, encode, NUL, messageType, type Method, type Responses } from ".
 
 const CONNECT_TIMEOUT = 2 * SECOND;
 const CALL_TIMEOUT = 10 * SECOND;
-/** A flag for compression, and the message's length. */
+/** The prefix of a gRPC message: a compression flag, and the message's length. */
 export const PREFIX_BYTES = 5;
 const WINDOW_BYTES = 1 << 20;
 const NEEDS_LOGIN = /invalid auth token|user name is empty|revision of auth store is old/;
@@ -20,7 +20,7 @@ export class TooLarge extends Error {}
 
 export interface Stream<M extends Method> extends AsyncIterable<Responses[M]> {
     send(request: object): void;
-    /** Says that no more requests follow. */
+    /** Half-closes the stream: no more requests follow. */
     end(): void;
     abort(error?: Error): void;
 }
@@ -41,9 +41,9 @@ export class Connection {
         tls: http2.SecureClientSessionOptions = {},
     ): Promise<Connection> {
         const session = http2.connect(url, { ...tls, settings: { initialWindowSize: WINDOW_BYTES } });
-        // Every open stream reports the error too.
+        // A session error needs no handling here, because every open stream reports it too.
         session.on("error", () => {});
-        // A member that shuts down would wait for the watch to end.
+        // Close on GOAWAY, or a member that shuts down would wait for the watch to end.
         session.on("goaway", () => session.destroy());
         const connection = new Connection(url, session, logIn);
         try {
@@ -90,11 +90,11 @@ export class Connection {
         );
     }
 
-    /** A member that loses its leader ends the stream. So does a message above `maxBytes`, before it is received. */
+    /** Opens a stream. It ends if the member loses its leader, or announces a message larger than `maxBytes`. */
     stream<M extends Method>(method: M, maxBytes = Infinity): Stream<M> {
         const stream = this.request(method, { hasleader: "true" });
         const reader = new Reader(method, stream);
-        // The iterator reports it.
+        // The iterator below throws the stream's error.
         stream.on("error", () => {});
         return {
             send: (request) => void stream.write(encodeFrame(method, request)),
@@ -146,7 +146,7 @@ export class Connection {
 const encodeFrame = (method: Method, request: object): Buffer =>
     addPrefix(PREFIX_BYTES, encode(messageType(method, "Request"), request));
 
-/** Splits a response into messages, and notes its status. */
+/** Splits a response into messages, and records its gRPC status. */
 class Reader<M extends Method> {
     readonly frames = new FrameReader(PREFIX_BYTES);
     private status: http2.IncomingHttpHeaders = {};
@@ -155,7 +155,7 @@ class Reader<M extends Method> {
         private readonly method: M,
         stream: http2.ClientHttp2Stream,
     ) {
-        // An error without a message comes in the headers.
+        // A response without messages has its status in the headers, not in the trailers.
         stream.on("response", (headers) => (this.status = headers));
         stream.on("trailers", (trailers) => (this.status = trailers));
     }

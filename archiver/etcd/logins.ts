@@ -6,7 +6,7 @@ export const LOGINS_INTERVAL = 5 * SECOND;
 
 export interface Logins {
     authRevision: number;
-    /** "user NAME" or "role NAME", with its roles or permissions. Absent if their file cannot be read. */
+    /** Maps "user NAME" to its roles, and "role NAME" to its permissions. Absent if the logins file cannot be read. */
     entries?: Record<string, string>;
     /** When the previous users and roles were last seen. */
     notBefore?: number;
@@ -39,7 +39,7 @@ export function loginChanges(old: Logins, current: Logins): string[] {
         const change = before === undefined ? "added" : after === undefined ? "deleted" : "changed";
         return before === after ? [] : [`${name} was ${change}`];
     });
-    // Each change raises the revision by at least one.
+    // Each change raises the auth revision by at least one, so a larger rise means changes that the API does not show.
     const hasOthers = current.authRevision - old.authRevision > changes.length;
     return [...changes, ...(hasOthers ? ["a password may have been changed"] : [])];
 }

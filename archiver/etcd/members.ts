@@ -42,7 +42,7 @@ export async function connect(): Promise<Connection> {
     throw new Error(`no member serves: ${failure}`);
 }
 
-/** The pod template does not hold the number of members. */
+/** The URL of every possible ordinal, because the pod template does not hold the number of members. */
 function possibleUrls(): string[] {
     const domain = `${variable("SERVICE_NAME")}.${variable("POD_NAMESPACE")}.svc.${variable("CLUSTER_DOMAIN")}`;
     return [...Array(Number(variable("MAX_REPLICAS"))).keys()].map(

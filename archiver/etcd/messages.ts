@@ -1,7 +1,7 @@
 /** The parts of etcd's public gRPC API that this project uses. 64-bit integers are decimal strings, because lease IDs need all bits. */
 import { parse, type Type } from "protobufjs";
 
-/** A method without a message here sends or receives `Empty`. */
+/** A method whose request or response is not declared here uses `Empty`. */
 const API = `syntax = "proto3";
 message Empty {}
 message Header { uint64 clusterId = 1; uint64 memberId = 2; int64 revision = 3; }
@@ -67,7 +67,7 @@ export interface KeyValue {
     key: Buffer;
     modRevision: string;
     value: Buffer;
-    /** "0" for none. */
+    /** The lease's ID, or "0" if the key has no lease. */
     lease: string;
 }
 
@@ -88,12 +88,12 @@ export interface Responses {
         header: Header;
         compactRevision: string;
         cancelReason: string;
-        /** Encoded, so that they are stored as etcd sent them. */
+        /** The events stay encoded, so that they are stored as etcd sent them. */
         events: Buffer[];
     };
     "Lease/LeaseGrant": unknown;
     "Lease/LeaseRevoke": unknown;
-    /** etcd sends a list of keys, of which this keeps the last. */
+    /** etcd sends the lease's keys as a repeated field. Declared as a single field, it decodes to the last key. */
     "Lease/LeaseTimeToLive": { grantedTtl: string; lastKey: Buffer };
     "Cluster/MemberList": { members: { name: string; peerUrls: string[]; clientUrls: string[]; isLearner: boolean }[] };
     "Maintenance/HashKV": { header: Header; hash: number; compactRevision: string };
@@ -125,7 +125,7 @@ const EVENT = root.lookupType("Event");
 const STORED_PUT = root.lookupType("StoredPut");
 export const decodeEvent = (bytes: Buffer): Event => decode<Event>(EVENT, bytes);
 
-/** The event for a key and value as a snapshot stores them. There, a deletion lacks its revision. */
+/** Converts a KeyValue from a snapshot file to a watch event. A stored deletion lacks its revision, so pass `deletedAt`. */
 export function storedEvent(kv: Buffer, deletedAt?: number): Buffer {
     const put = encode(STORED_PUT, { kv });
     return deletedAt === undefined
@@ -136,7 +136,7 @@ export function storedEvent(kv: Buffer, deletedAt?: number): Buffer {
 export const decodeLease = (bytes: Buffer): { id: string; ttl: string } =>
     decode(root.lookupType("StoredLease"), bytes);
 
-/** As a key it is the first one, and as the end of a range it is unbounded. */
+/** The zero byte: as a key, the smallest possible one, and as a range end, no upper bound. */
 export const NUL = Buffer.from([0]);
 /** The `target` of a transaction's comparison that checks a key's mod revision. */
 export const MOD_REVISION = 2;

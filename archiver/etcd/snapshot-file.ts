@@ -8,10 +8,10 @@ import { decodeLease, storedEvent } from "./messages";
 
 const MAGIC = 0xed0cdaed;
 const FORMAT = 2;
-/** A page starts with its ID, flags, number of elements and number of further pages. The elements have the same size. */
+/** The size of a page header (ID, flags, element count, overflow pages). An element and a bucket header have the same size. */
 const HEADER = 16;
 const LEAF = 2;
-/** A key of the bucket `key`: the revision, "_", the position in it, and "t" for a deletion. */
+/** A key in the bucket `key` is the revision, "_" and the sub-revision. A deletion has a further byte, "t". */
 const REVISION_BYTES = 17;
 
 type Entry = [key: Buffer, value: Buffer];
@@ -42,7 +42,7 @@ export class SnapshotFile {
         fs.closeSync(this.descriptor);
     }
 
-    /** Only later revisions are whole. */
+    /** The snapshot has all events only of the revisions after this one. */
     get compactRevision(): number {
         const entry = [...this.readBucket("meta")].find(([key]) => key.toString() === "scheduledCompactRev");
         return entry ? decodeRevision(entry[1]) : 0;
@@ -54,7 +54,7 @@ export class SnapshotFile {
         return new Map(all.map(({ id, ttl }) => [id, Number(ttl)]));
     }
 
-    /** The events are byte for byte those that a watch would send. With `part`, it skips those that do not contain these bytes. */
+    /** Yields the events byte for byte as a watch would send them. With `part`, only events that contain those bytes. */
     *changes(first: number, last: number, part?: Buffer): Generator<Change> {
         let change: Change | undefined;
         for (const [key, value] of this.readBucket("key")) {
@@ -74,7 +74,7 @@ export class SnapshotFile {
         }
     }
 
-    /** A small bucket has no page of its own. Its elements then follow its header. */
+    /** A small bucket is inline: it has no page of its own, and its elements follow its header. */
     private readBucket(name: string): Generator<Entry> {
         const header = this.buckets.get(name)!;
         const root = header.readBigUInt64LE(0);

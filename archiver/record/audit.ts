@@ -1,6 +1,6 @@
 /**
- * Checks that the store still has what the archiver put there, by listings alone. A lifecycle rule or a person may have deleted
- * files, or a key. A listing that fails throws an ordinary error, so it never counts as a loss.
+ * Checks by listings alone that the store still has the archiver's uploads. A lifecycle rule or a person may have deleted files or
+ * an encryption key. A failed listing throws an ordinary error, so it never counts as a loss.
  */
 import { damagePath, endOfRun, hourStamp, type Contents, type History, type Segment } from "../catalogue/histories";
 import { byAge, type Backup } from "../catalogue/names";
@@ -11,10 +11,10 @@ import type { Outbox } from "./outbox";
 import { basesToKeep } from "./retention";
 import type { Writer } from "./writer";
 
-/** Leaves room for late rounds within a day. */
+/** The time to check the whole recovery window once. It is under a day, so that late rounds still finish within one. */
 const PASS = 20 * HOUR;
 
-/** A restore of the newest writes would fail, or would lack its newest base. */
+/** The store lacks the newest base, or a file that a restore of the newest writes needs. */
 export class StoreLoss extends Error {}
 
 export interface Gap {
@@ -31,7 +31,7 @@ export interface Missing {
     after: Segment;
 }
 
-/** One hour's directory, and the one that leads up to it. */
+/** An hour directory to check. `previous` is the directory before it. */
 interface Hour {
     history: Contents;
     /** The window starts at this base. */
@@ -40,7 +40,7 @@ interface Hour {
     hour: string;
 }
 
-/** The newest base and the segments from there on. Throws a Lost unless they reach the last uploaded revision. */
+/** Lists the newest base and the segments after it. Throws a StoreLoss unless they reach the last uploaded revision. */
 export async function fetchNewest(writer: Writer, check = (history: Usable) => history): Promise<Usable> {
     const { history, stored } = writer;
     const base = (await listHistories(history.clusterId)).find(({ id }) => id === history.id)?.bases.at(-1);
@@ -57,9 +57,8 @@ export async function fetchNewest(writer: Writer, check = (history: Usable) => h
 }
 
 export class Audit {
-    /** The last loss that was found. */
     loss?: Gap;
-    /** The segments since the newest base, with the sizes at which the verification read them. */
+    /** The size of each segment since the newest base, by path, as the verification read it. */
     private sizes = new Map<string, number>();
     private newest?: Backup;
     private bases: Contents[] = [];
@@ -73,13 +72,13 @@ export class Audit {
         private readonly interval: number,
     ) {}
 
-    /** Returns the newest base, or throws a Lost. */
+    /** Returns the newest base, or throws a StoreLoss. */
     async checkNewest(writer: Writer): Promise<Backup> {
         const known = this.newest;
         const hadLogins = this.outbox.isEmpty && writer.logins !== undefined;
         try {
             const { bases } = await fetchNewest(writer, (history) => {
-                // Without any file, a history has no directory. The recorder uploads this one again.
+                // A history without files has no directory. Clearing `logins` makes the recorder upload a logins file again.
                 if (hadLogins && history.logins.length === 0) {
                     writer.logins = undefined;
                 }
@@ -102,7 +101,7 @@ export class Audit {
         this.sizes.set(path, size);
     }
 
-    /** The store may forbid a deletion, so a file beside the segment takes it out of the listings. */
+    /** Uploads a .damaged file that hides the segment from listings, because the store may forbid deleting the segment. */
     markDamaged(segment: Segment): void {
         log(`segment ${segment.path} is damaged`);
         this.outbox.add(damagePath(segment), Buffer.from("damaged\n"), Date.now());
@@ -136,10 +135,10 @@ export class Audit {
         return { ...history, segments: history.segments.filter((segment) => !resized.includes(segment)) };
     }
 
-    /** Returns the histories that reach into the window, with the bases that it needs. */
+    /** Reports lost bases. Returns the histories that reach into the recovery window, with the bases that the window needs. */
     private async checkBases(clusterId: string): Promise<Contents[]> {
         const histories = await fetchAllUsable(await listHistories(clusterId));
-        // By then, another archiver's retention may have run.
+        // Look ahead, because another archiver's retention may already have deleted a base that is about to expire.
         const soon = Date.now() + 10 * MINUTE;
         const needed = (all: Contents[]) =>
             all
@@ -174,7 +173,7 @@ export class Audit {
     }
 }
 
-/** Adds the bases and the successor that have appeared since, because they let retention delete older bases. */
+/** Adds the bases and the successor that appeared since the last pass, because they let retention delete older bases. */
 function withAdditions(known: Contents, current: Contents[]): Contents {
     const listed = current.find(({ id }) => id === known.id)?.bases ?? [];
     const added = listed.filter(({ name }) => !known.bases.some((base) => base.name === name));
@@ -182,7 +181,7 @@ function withAdditions(known: Contents, current: Contents[]): Contents {
     return { ...known, successor, bases: [...known.bases, ...added].sort(byAge) };
 }
 
-/** The holes that end in this hour, and within the window. */
+/** Finds the holes that end in this hour directory, and after `since`. */
 async function findMissing({ history, start, previous, hour }: Hour, since: number): Promise<Missing[]> {
     const earlier = previous === undefined ? [] : (await listDirectories(history, [previous])).segments;
     const listed = await listDirectories(history, [hour]);
@@ -200,7 +199,7 @@ async function findMissing({ history, start, previous, hour }: Hour, since: numb
             end = after.last;
         }
     }
-    // Retention has emptied the previous hour since the pass began.
+    // It is no hole if retention has emptied the previous hour since the pass began.
     const hasExpired = previous !== undefined && earlier.length === 0 && isBefore(previous, since);
     return found.filter(({ after }) => after.time > since && !hasExpired);
 }

@@ -14,7 +14,7 @@ import type { Gap, Missing } from "./audit";
 import { Outbox } from "./outbox";
 import { Writer } from "./writer";
 
-/** The revisions were written between the two times. */
+/** A range of revisions without a segment. They were written between `notBefore` and `time`. */
 interface Hole {
     history: History;
     first: number;
@@ -26,7 +26,7 @@ interface Hole {
 export class Backlog {
     readonly holes: Hole[] = [];
     private lost?: Gap;
-    /** The compaction revision of each base that was downloaded, which saves downloading it in vain. */
+    /** The compaction revision of each downloaded base, so that a base that lacks a hole's revisions is not downloaded again. */
     private readonly compacted = new Map<string, number>();
     private readonly outbox = new Outbox();
 
@@ -34,7 +34,7 @@ export class Backlog {
         return this.holes.reduce((sum, { first, last }) => sum + last - first + 1, 0);
     }
 
-    /** One hole is normal after a downtime. More mean that they open faster than they are filled. */
+    /** One hole is normal after a downtime. Several count as a gap, because they appear faster than they are filled. */
     get gap(): Gap | undefined {
         const newest = this.holes.at(-1);
         return newest && this.holes.length > 1 && newest.time > (this.lost?.time ?? 0)
@@ -43,7 +43,7 @@ export class Backlog {
     }
 
     async addMissing({ history, first, last, before, after }: Missing): Promise<void> {
-        // That segment may itself be from a hole, which an interrupted archiver began to fill.
+        // The segment before the hole may itself be backfilled, so the hole starts at its earliest possible time.
         const previous = before && (await readFirstIntact(history, [before]).catch(() => undefined));
         const notBefore = previous ? earliestTime(previous.revisions.at(-1)!) : history.time;
         this.holes.push({ history, first, last, notBefore, time: after.time });
@@ -82,7 +82,7 @@ export class Backlog {
         return true;
     }
 
-    /** Advances `hole.first`. */
+    /** Copies the oldest missing revisions from the snapshot into the archive, and removes them from the hole. */
     private async copy(snapshot: SnapshotFile, hole: Hole, base: Backup, isUrgent: () => boolean): Promise<void> {
         const { history, first, last, notBefore } = hole;
         const time = Math.min(hole.time, base.time + SECOND);

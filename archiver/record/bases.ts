@@ -7,27 +7,27 @@ import { DAY, formatTime, log, MINUTE, SECOND, Timer } from "../support";
 import { StoreLoss, fetchNewest } from "./audit";
 import type { Writer } from "./writer";
 
-/** Half of the five minutes that a replay may take. The rest covers the writes during the next base, and a slower node. */
+/** The replay time that triggers a base: half of the five-minute limit. The rest covers writes during the base, and slow nodes. */
 const REPLAY_SECONDS = 150;
-/** A rollout changes many users in a row. */
+/** How long users must stay unchanged before a base is taken, because a rollout changes many users in a row. */
 const LOGINS_PAUSE = 10 * SECOND;
 
 export class Bases {
-    /** The newest base of this writer's history: when it began, and the writer's `work` then. */
+    /** The newest base of the writer's history: when the base began, and the writer's `work` at that time. */
     newest?: { time: number; work: number };
-    /** Set when the verification finds that the newest base is not enough. Only a base that begins later meets it. */
+    /** A request for a new base, from the verification or the backlog. Only a base that begins after the request meets it. */
     demand?: { reason: string };
     private writer?: Writer;
     private hasSkipped = false;
     private readonly loginsLimit = new Timer();
-    /** Under overload, the recorder skips again and again. The members must not send one snapshot after the other. */
+    /** Limits the rate of bases after skips. An overloaded recorder skips repeatedly, and each base costs a member a snapshot. */
     private readonly skipLimit = new Timer();
 
     belongsTo(writer: Writer): boolean {
         return this.writer === writer && this.newest !== undefined && this.demand === undefined;
     }
 
-    /** `rate` is the work that a replay does in a second. */
+    /** `rate` is the replay speed, in units of `replayWork` per second. */
     async takeIfNeeded(writer: Writer, rate: number): Promise<void> {
         if (writer !== this.writer) {
             if (writer.history === this.writer?.history && !this.skipLimit.isDue) {
@@ -61,7 +61,7 @@ export class Bases {
     reasonFor({ work, logins }: Pick<Writer, "work" | "logins">, rate: number): string | undefined {
         const { newest } = this;
         if (!newest) {
-            // Otherwise the first logins file would look like a change.
+            // Wait for the first logins file, or it would look like a change after the base.
             return logins && "the store has none that leads to the newest writes";
         }
         if (logins && logins.time > newest.time && Date.now() - logins.time > LOGINS_PAUSE && this.loginsLimit.isDue) {
@@ -70,7 +70,8 @@ export class Bases {
         if (work - newest.work > rate * REPLAY_SECONDS) {
             return "a replay would take too long";
         }
-        // Retention can delete segments only up to a base, and a lifecycle rule deletes even the last one.
+        // An idle cluster needs a daily base only under a lifecycle rule, which deletes even the last one. Retention needs new bases
+        // after writes, because it deletes segments only up to a base.
         const isUseful = work > newest.work || process.env.RETENTION === "bucket";
         return this.demand?.reason ?? (isUseful && Date.now() - newest.time > DAY ? "a day has passed" : undefined);
     }
@@ -83,7 +84,7 @@ async function findNewest(writer: Writer): Promise<Bases["newest"]> {
         const { work } = writer;
         const { bases, segments } = await fetchNewest(writer);
         const later = segments.filter(({ last }) => last > bases[0]!.revision);
-        // A base's name has no fraction of a second.
+        // Round up, because the time in a base's name has no fraction of a second.
         return {
             time: bases[0]!.time + SECOND,
             work: later.reduce((rest, segment) => rest - replayWork(segment), work),
@@ -98,7 +99,7 @@ async function findNewest(writer: Writer): Promise<Bases["newest"]> {
 
 const takeBase = ({ id, clusterId }: History, reason: string): Promise<void> =>
     inDirectory(async (directory) => {
-        // The names order the bases, so they must not go back with the clock.
+        // Bases are ordered by the time in their names, so that time must increase even if the clock was set back.
         const previous = (await listHistories(clusterId)).find((history) => history.id === id)?.bases.at(-1)?.time ?? 0;
         const taken = previous > Date.now() ? formatTime(previous + SECOND).replace(".000", "") : "";
         const env = { POD_UID: id, REASON: reason, TAKEN: taken };

@@ -6,7 +6,7 @@ import type { Outbox } from "./outbox";
 
 export class Clock {
     private latest = 0;
-    /** The last time that the node's clock was found behind a time that it, or an earlier archiver's, had shown. */
+    /** The last occasion on which the node's clock was behind a time that this or an earlier archiver had used. */
     private correction?: ClockCorrection;
     private recordedIn?: History;
 
@@ -21,13 +21,13 @@ export class Clock {
         return this.latest;
     }
 
-    /** A time that has passed, but seems to be in the future, was before the correction. */
+    /** Corrects a past time that seems to be in the future, because it was read before the clock was set back. */
     inPast(time: number): number {
         this.now();
         return time > Date.now() + TOLERANCE ? (this.correction?.to ?? time) : time;
     }
 
-    /** Tells later restores that the history's times are doubtful. Nodes may differ by some seconds without that. */
+    /** Uploads a .clock file, which tells restores that the history's times are doubtful. Skew of up to a minute is ignored. */
     recordCorrection(history: History, outbox: Outbox): void {
         if (this.now() > Date.now() + MINUTE && this.correction && this.recordedIn !== history) {
             this.recordedIn = history;

@@ -1,4 +1,4 @@
-/** Files that wait on the node's disk for their upload. They go out in order, so a killed archiver leaves no hole. */
+/** Queues files on the node's disk for upload. They are uploaded in order, so a killed archiver leaves no hole. */
 import * as fs from "fs";
 import { setTimeout as sleep } from "timers/promises";
 
@@ -6,17 +6,17 @@ import { invalidateHour } from "../contents/outline";
 import { upload } from "../store/client";
 import { MINUTE, SECOND, LastError, workPath } from "../support";
 
-/** Beyond this, the revisions wait in etcd until it compacts them. The pod requests the space. */
+/** The outbox's capacity, which the pod requests. While it is full, revisions stay in etcd until etcd compacts them. */
 const MAX_BYTES = Number(process.env.OUTBOX_BYTES ?? 1 << 30);
 
-/** A segment is five seconds old when it is sealed, so one stall of this length leaves time for another attempt within ten. */
+/** A segment is sealed after five seconds. One stall of this length still leaves time for a retry within ten. */
 const MIN_STALL_TIMEOUT = 3 * SECOND;
 
 interface Item {
     file: string;
     target: string;
     size: number;
-    /** When the oldest change in it was made. */
+    /** When the oldest change in the file was made. */
     since: number;
     onStored?: () => void;
     isRetry?: boolean;
@@ -27,7 +27,7 @@ let count = 0;
 export class Outbox {
     readonly lastError = new LastError("upload");
     private items: Item[] = [];
-    /** These wait until `items` is empty. */
+    /** Postponed files are uploaded only while `items` is empty. */
     private readonly postponed: Item[] = [];
     private isDraining = false;
     /** How long an upload may make no progress. It grows for a store that is always slow. */
@@ -62,20 +62,19 @@ export class Outbox {
         }
     }
 
-    /** Lets later files overtake those that wait now. */
+    /** Lets files that are added later overtake the queued ones. */
     postpone(): void {
         this.postponed.push(...this.items);
         this.items = [];
     }
 
-    /** Waits until at most that many files are left. */
+    /** Waits until at most `left` files are queued. */
     async waitForUploads(left = 0): Promise<void> {
         while (this.items.length + this.postponed.length > left) {
             await sleep(20);
         }
     }
 
-    /** Waits until new segments fit in again. */
     async waitForSpace(): Promise<void> {
         while (this.bytes > 0.97 * MAX_BYTES) {
             await sleep(100);

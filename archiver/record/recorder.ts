@@ -1,4 +1,4 @@
-/** Follows the cluster from member to member, and decides which history its revisions belong to. */
+/** Watches the cluster through one member at a time, and decides which history its revisions belong to. */
 import { setTimeout as sleep } from "timers/promises";
 
 import { loginsPath, newHistory, REASONS, type Reason } from "../catalogue/histories";
@@ -54,7 +54,7 @@ export class Recorder {
         void this.followLogins();
     }
 
-    /** Gives up that history, unless another has already replaced it. */
+    /** Ends the writer's history after a failed verification, unless another writer has already replaced it. */
     abandon(writer: Writer): void {
         if (writer === this.writer) {
             this.gap = "mismatch";
@@ -126,7 +126,7 @@ export class Recorder {
         }
     }
 
-    /** Outlasts an election, and a change of members. After that, the segment must not wait any longer. */
+    /** Retries long enough for an election or a switch to another member. Then it gives up, so that the segment can be sealed. */
     private async fetchLeaseTtl(id: string): Promise<number> {
         for (const timeout = new Timer(LOOKUP_TIMEOUT); !timeout.isDue; await sleep(200)) {
             const answer = await this.etcd?.call("Lease/LeaseTimeToLive", { id }, 3 * SECOND).catch(() => undefined);
@@ -145,7 +145,7 @@ export class Recorder {
             this.mustSkip = false;
             this.writer = await this.resume(clusterId);
         }
-        // Read after the store, to which a second archiver may be adding.
+        // Read the revision after listing the store, because a second archiver may still be uploading.
         const { revision } = await etcd.position();
         const { writer } = this;
         const skips = writer !== undefined && (this.mustSkip || revision - writer.last.revision > writer.maxBacklog);
@@ -163,7 +163,7 @@ export class Recorder {
         return { writer: this.writer!, revision };
     }
 
-    /** With a reason, this begins a new history. Without one, it leaves a hole, which is filled from the next base. */
+    /** Returns a writer from `start` on: of a new history if there is a reason, else after a hole that the next base fills. */
     private beginAt(start: Moment, clusterId: string, reason?: Reason): Writer {
         const previous = this.writer;
         const history = reason ? newHistory(clusterId, start, reason) : previous!.history;
@@ -203,7 +203,7 @@ export class Recorder {
                 writer.last = (await readFirstIntact(history, [segment])).revisions.at(-1)!;
             }
         } catch (error) {
-            // Its key may be gone. The verification then decides whether the history needs a base or has ended.
+            // The segment's encryption key may be gone. The verification decides whether the history needs a base or has ended.
             log(`cannot read the last segment: ${errorMessage(error)}`);
         }
         writer.logins = logins.at(-1);
@@ -239,7 +239,7 @@ export class Recorder {
     }
 }
 
-/** Why the members' history does not continue from that revision, if it does not. This needs no watch. */
+/** Checks without a watch whether the members' history continues from this revision. If not, returns the reason. */
 async function detectBreakAfter({ revision, events }: Revision, etcd: Connection): Promise<Reason | undefined> {
     if (await etcd.hasCompacted(revision)) {
         return "compacted";

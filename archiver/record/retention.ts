@@ -8,7 +8,7 @@ import { fetchUsable } from "../contents/usable";
 import { list, remove } from "../store/client";
 import { DAY, HOUR, log, SECOND } from "../support";
 
-/** Only a base holds users and roles, and only a base can start a window after a hole. */
+/** Whether thinning must keep `base`: only a base holds changed users and roles, or can start a window after a hole. */
 async function checkBaseNeeded(base: Backup, previous: Backup, history: History, hours: string[]): Promise<boolean> {
     // The segment with the base's last revision may end in a later hour.
     const near = hours.filter((hour) => !isBefore(hour, previous.time)).slice(0, 3);
@@ -53,11 +53,11 @@ export async function applyRetention(current: History, window: number, now = Dat
                 kept.splice(index, 0, base);
             }
         }
-        // The key of an unusable base may come back.
+        // Keep an unusable base within the window, because its encryption key may be restored.
         const isSurplus = ({ name, time }: Backup) =>
             !kept.some((base) => base.name === name) &&
             (time < Math.min(kept[0]?.time ?? 0, now - window) || bases.some((base) => base.name === name));
-        // The last segment tells a new archiver where to continue.
+        // Keep the last hour, because its last segment tells a new archiver where to continue.
         const unneeded = hours
             .slice(0, -1)
             .filter((hour) => isBefore(hour, Math.min(kept[0]?.time ?? now, now - window)));
@@ -65,7 +65,7 @@ export async function applyRetention(current: History, window: number, now = Dat
     }
 }
 
-/** Manifests go first, so that an interruption leaves no base without its snapshot or its segments. */
+/** Deletes the manifests first, so that an interruption leaves no base without its snapshot or its segments. */
 async function removeAll({ id, directory }: Contents, bases: Backup[], directories: string[]): Promise<void> {
     await remove(bases.map(({ files }) => files[0]!));
     await remove(bases.map(({ files }) => files[1]!));

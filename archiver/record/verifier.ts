@@ -1,4 +1,4 @@
-/** Replays what is in the store onto the previous result, and compares that copy with the members. */
+/** Replays the store's new segments onto a local copy of the database, and compares that copy with the members. */
 import * as fs from "fs";
 
 import { replayWork, type History, type Segment } from "../catalogue/histories";
@@ -15,17 +15,17 @@ import type { Writer } from "./writer";
 
 const HASH_TIMEOUT = 5 * MINUTE;
 const LEASE_SAMPLE = 100;
-/** A shorter replay mostly measures how long its downloads take to start. */
+/** The least work from which `rate` is measured. A shorter replay mostly measures how long its downloads take to start. */
 const MEASURED_WORK = 20_000;
 
-/** The keys match, but a lease has another TTL than the archiver could find out. */
+/** The keys match, but a lease's TTL on the members differs from its TTL in the archive. */
 export class WrongLease extends Error {}
 
 export class Verifier {
     verified?: Moment;
     /** When a verification last passed, even if its copy has been discarded since. */
     passedAt?: number;
-    /** The work that a replay does in a second. */
+    /** The replay speed, in units of `replayWork` per second. */
     rate = 1000;
     private copy?: Moment & { writer: Writer; leases: Leases };
     private readonly directory = workPath("archiver", "copy");
@@ -38,7 +38,7 @@ export class Verifier {
         fs.rmSync(this.directory, { recursive: true, force: true });
     }
 
-    /** Throws a Damage if the store's content is wrong. The copy's etcd runs only meanwhile. */
+    /** Throws a Damage if the store's content is wrong. The copy's etcd runs only during this call. */
     async verify(writer: Writer, newest: Backup): Promise<void> {
         const { history } = writer;
         // A new writer has skipped revisions, or has begun another history.
@@ -70,7 +70,7 @@ export class Verifier {
         const began = performance.now();
         const [damage] = await replayer.replay(history, segments, to);
         if (damage) {
-            // The segment must be marked before the one that stood in for it is lost too.
+            // Report the damaged segment now, before the overlapping segment that replaced it is lost too.
             throw damage;
         }
         segments.forEach(this.onRead);
@@ -114,7 +114,7 @@ async function checkHashMatches(
 ): Promise<boolean> {
     const { revision } = replayer;
     const position = await member.position();
-    // For its compaction revision, etcd answers with a hash from before the compaction, unless it is asked for the newest.
+    // At its compaction revision, etcd returns a hash from before the compaction, unless the request is for the newest (0).
     const requested = position.revision === revision ? 0 : revision;
     const theirs = await member.call("Maintenance/HashKV", { revision: requested }, HASH_TIMEOUT);
     if (position.clusterId !== clusterId || (requested === 0 && Number(theirs.header.revision) !== revision)) {
@@ -129,7 +129,7 @@ async function checkHashMatches(
     return ours.hash === theirs.hash;
 }
 
-/** The hash covers the keys' lease IDs, but not the leases. One without keys may have ended, and its ID may be in use again. */
+/** Compares a sample of TTLs, which the hash does not cover. A lease without keys is ignored: its ID may have been reused. */
 async function compareLeases(member: Connection, copy: Connection, { ttls }: Leases): Promise<void> {
     const hasKeys = async (id: string) =>
         (await copy.call("Lease/LeaseTimeToLive", { id, keys: true })).lastKey.length > 0;

@@ -17,22 +17,22 @@ const DELIVERY_TIMEOUT = { slow: 30 * SECOND, silent: 10 * MINUTE };
 
 export class Compacted extends Error {}
 
-/** For every 1,000 revisions that it sends, the member would decode the whole backlog, under the lock that writes need. */
+/** The backlog is too long: a member decodes all of it for every 1,000 revisions that it sends, and blocks writes meanwhile. */
 export class TooFarBehind extends Error {}
 
 interface Follower {
-    /** Gets a time up to which every write has been reported. */
+    /** Called with a time up to which the watch has reported every write. */
     onCurrent(time: number): void;
-    /** How many revisions it may fetch from a member. */
+    /** How many revisions the watch may be behind before it throws TooFarBehind. */
     maxBacklog(): number;
 }
 
 export class Watch {
-    /** What the quorum had at that time. Without a revision, it is only known that the member had it too. */
+    /** The quorum's revision at `time`. If the probe could not log in, the member's next reported revision stands in for it. */
     private goal?: { time: number; revision?: number; late: Timer };
     private readonly stall = new Timer();
 
-    /** `last` is reported again, if etcd still has it. */
+    /** The watch starts at revision `last`, which it reports again if etcd still has it. */
     constructor(
         private readonly etcd: Connection,
         private last: number,
@@ -56,7 +56,7 @@ export class Watch {
         }
     }
 
-    /** With fragments, it ends once it has caught up. */
+    /** Runs one watch stream. A stream with fragments ends once it has caught up. */
     private async *stream(startRevision: number, withFragments: boolean): AsyncGenerator<Change> {
         const stream = this.etcd.stream("Watch/Watch", withFragments ? Infinity : MAX_UNFRAGMENTED.bytes);
         const probe = () => void this.probe().catch((error: Error) => stream.abort(error));
@@ -98,7 +98,7 @@ export class Watch {
         }
     }
 
-    /** `known` is a revision that the member has reported. */
+    /** Reports a reached goal, and checks the backlog. `known` is a revision that the member has reported. */
     private checkProgress(known: number): void {
         if (this.goal && this.last >= (this.goal.revision ?? known)) {
             this.follower.onCurrent(this.goal.time);
@@ -109,11 +109,11 @@ export class Watch {
         }
     }
 
-    /** A member answers only once it has all that the quorum has, so one that lags fails this. */
+    /** Asks for the quorum's revision with a linearizable read, which fails on a member that lags. */
     private async probe(): Promise<void> {
         const time = Date.now();
         const late = new Timer(DELIVERY_TIMEOUT.slow);
-        // A running watch outlasts the minute in which a rotated password has not reached this pod.
+        // After a rotation, the new password takes a minute to reach this pod. The open watch keeps working meanwhile.
         const position = await this.etcd.position(PROBE.timeout).catch(ignoring(/authentication failed/));
         if (!this.goal || this.goal.revision === undefined || (position && position.revision <= this.last)) {
             this.goal = { time, revision: position?.revision, late };

@@ -7,10 +7,10 @@ import { decodeEvent } from "../etcd/messages";
 import { SECOND, Timer } from "../support";
 import type { Outbox } from "./outbox";
 
-/** With the upload, this is the recovery point objective. */
+/** This interval plus the time of the upload is the recovery point objective. */
 const SEGMENT_INTERVAL = 5 * SECOND;
 const SEGMENT_BYTES = 2 << 20;
-/** What an event costs in memory, beside its bytes. */
+/** The memory that an event needs in addition to its bytes. */
 const EVENT_OVERHEAD = 200;
 const MAX_LOOKUPS = 32;
 /** A member sends up to 1,000 revisions in one pass over the backlog. More passes are harmless only if they are short. */
@@ -20,11 +20,11 @@ const BACKLOG = { onePass: 1000, revisions: 10_000, bytes: 32 << 20 };
 type FetchTtl = (id: string) => Promise<number>;
 
 export class Writer {
-    /** The effort of replaying what this process has written. */
+    /** The sum of `replayWork` over the segments of this writer. */
     work = 0;
     /** The time and the auth revision of the newest logins file. */
     logins?: { time: number; authRevision: number };
-    /** The store should have the history up to this revision. */
+    /** The last revision whose segment was uploaded. */
     stored: number;
     private revisions: Revision[] = [];
     private leases = new Map<string, Promise<number>>();
@@ -33,7 +33,6 @@ export class Writer {
     private lookups = 0;
     private readonly unanswered = new Set<string>();
     private bytes = 0;
-    /** The average size of the recent revisions. */
     private averageBytes = 0;
     private readonly interval = new Timer();
     private sealing = Promise.resolve();
@@ -48,7 +47,7 @@ export class Writer {
         this.stored = last.revision;
     }
 
-    /** When the oldest change was made that is not in the outbox yet. */
+    /** The time of the oldest change that is not in the outbox yet. */
     get since(): number | undefined {
         return this.sealingSince[0] ?? (this.revisions[0] && earliestTime(this.revisions[0]));
     }
@@ -67,7 +66,7 @@ export class Writer {
     async add(revision: Revision, fetchTtl: FetchTtl): Promise<void> {
         const ids = new Set([...this.unanswered, ...revision.events.map((event) => decodeEvent(event).kv.lease)]);
         ids.delete("0");
-        // A segment may be sealed during the lookups, and the TTLs belong into the same one as the revision.
+        // Add the TTLs only after the await: a segment may be sealed meanwhile, and they must be in the revision's segment.
         for (const [id, ttl] of await this.startLookups(ids, fetchTtl)) {
             if (this.leases.has(id)) {
                 this.reused.set(id, fetchTtl);
@@ -124,7 +123,7 @@ export class Writer {
         this.outbox.add(segmentPath(this.history, segment), content, since, () => (this.stored = last));
     }
 
-    /** An event names its lease, but not the TTL. A lease may end soon, so this asks at once. */
+    /** Starts a TTL lookup for each new lease at once, because an event has only the lease's ID, and the lease may end soon. */
     private async startLookups(ids: Set<string>, fetchTtl: FetchTtl): Promise<Map<string, Promise<number>>> {
         const ttls = new Map<string, Promise<number>>();
         for (const id of ids) {
@@ -144,7 +143,7 @@ export class Writer {
 const revisionBytes = ({ events }: Revision): number =>
     events.reduce((sum, event) => sum + event.length + EVENT_OVERHEAD, 0);
 
-/** A segment has one TTL for each ID. If the members have just gone, their last writes must not wait for the second answer. */
+/** Prefers a reused lease's second lookup, but waits only a second: if the members are gone, the upload must not be delayed. */
 async function latestTtl(first: Promise<number>, second: Promise<number>): Promise<number> {
     const ttl = await Promise.race([second, sleep(SECOND, UNANSWERED)]);
     return ttl > 0 ? ttl : first;

@@ -2,13 +2,13 @@
 import type { Pipeline } from "./pipeline";
 import type { Step } from "./transactions";
 
-/** For a lease that ended before the archiver could ask for its TTL. */
+/** The TTL for a lease that ended before the archiver could look it up. */
 const UNKNOWN_TTL = 60;
 const MIN_SWEEP = 1000;
 
 export class Leases {
     shortestTtl = Infinity;
-    /** The TTL that the members granted. The temporary etcd may have raised it. */
+    /** The TTL that the members granted, by lease ID. The temporary etcd may have raised it. */
     readonly ttls = new Map<string, number>();
     private sweepAt: number;
 
@@ -18,7 +18,7 @@ export class Leases {
         this.sweepAt = Math.max(MIN_SWEEP, 2 * initial.size);
     }
 
-    /** Grants the leases of the first steps, and returns those steps. They end before one that uses an ID with a new TTL. */
+    /** Grants the leases of the leading steps, and returns those steps. It stops before a step that reuses an ID with a new TTL. */
     async grantFor(steps: Step[], pipeline: Pipeline): Promise<Step[]> {
         if (this.ttls.size >= this.sweepAt) {
             await this.revokeUnused(pipeline);
@@ -45,7 +45,7 @@ export class Leases {
         return ready;
     }
 
-    /** Revoking a lease without keys adds no revision. The next sweep waits until the number has doubled. */
+    /** Revokes the leases without keys, which adds no revision. The next sweep waits until the number of leases has doubled. */
     async revokeUnused(pipeline: Pipeline): Promise<void> {
         await this.revokeIfUnused([...this.ttls.keys()], pipeline);
         this.sweepAt = Math.max(MIN_SWEEP, 2 * this.ttls.size);

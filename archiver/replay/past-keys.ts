@@ -12,7 +12,7 @@ import { inDirectory } from "../store/scripts";
 import { loadBestBase, progressReporter, type Progress } from "./point";
 import type { Point } from "./target";
 
-/** Replaced values may take this much space beyond that of the current ones. */
+/** How much more space overwritten values may take than the current ones, before the file is compacted. */
 const SLACK_BYTES = 64 << 20;
 
 export type PastKey = Omit<KeyValue, "modRevision">;
@@ -37,7 +37,7 @@ export const withPastKeys = <T>(
     });
 
 export class Keys {
-    /** By key, in an encoding that sorts like bytes. */
+    /** The position of each key's value in the file. The keys are in latin1, which sorts like their bytes. */
     private readonly entries = new Map<string, { at: number; length: number; lease: string }>();
     private descriptor: number;
     private end = 0;
@@ -86,7 +86,7 @@ export class Keys {
     }
 
     private append(value: Buffer): number {
-        // Unlike writeSync, this fails on a full disk instead of writing a part.
+        // Unlike writeSync, writeFileSync fails on a full disk instead of writing a part.
         fs.writeFileSync(this.descriptor, value);
         this.live += value.length;
         this.end += value.length;

@@ -31,7 +31,7 @@ export class Pipeline {
     private readonly socket: net.Socket;
     private readonly waiting = new Map<number, { chunks: Buffer[]; resolve: (response?: Buffer) => void }>();
     private nextStream = 1;
-    /** How many bytes etcd accepts now. */
+    /** The connection's flow-control window: how many bytes etcd accepts now. */
     private window = 65_535;
     private unread: Buffer = Buffer.alloc(0);
 
@@ -53,8 +53,8 @@ export class Pipeline {
     }
 
     /**
-     * For requests whose order does not matter. One that fails is sent again by itself, which shows why. It may have been applied
-     * the first time, so the error `harmless` leaves it without a response.
+     * Sends requests whose order does not matter. A failed request is repeated over the ordinary connection, which reveals the
+     * error. The first attempt may have been applied, so an error that matches `harmless` gives an undefined response.
      */
     async callAll<M extends Method>(
         method: M,
@@ -74,7 +74,7 @@ export class Pipeline {
         return responses;
     }
 
-    /** Sends as many of the encoded requests as etcd accepts now, which may be none. A failed one has no response. */
+    /** Sends as many encoded requests as the flow-control window allows, possibly none. A failed request's response is undefined. */
     async send<M extends Method>(method: M, requests: Buffer[]): Promise<(Responses[M] | undefined)[]> {
         const headers = encodeHeaders(this.etcd, method);
         const frames: Buffer[] = [];
@@ -155,7 +155,7 @@ function uint32(value: number): Buffer {
     return bytes;
 }
 
-/** A string of up to 16,510 bytes in HPACK (RFC 7541), without compression. */
+/** Encodes a string of up to 16,510 bytes in HPACK (RFC 7541), without compression. */
 function literal(text: string): Buffer {
     const rest = text.length - 127;
     const length = rest < 0 ? [text.length] : rest < 128 ? [127, rest] : [127, 128 | (rest % 128), rest >> 7];

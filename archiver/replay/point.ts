@@ -47,7 +47,7 @@ export async function loadBestBase<T>(
     }
 }
 
-/** A function that takes the revision reached, and reports every ten seconds how many are left. */
+/** Returns a callback for the revision reached, which reports every ten seconds how many revisions are left. */
 export function progressReporter({ revision }: Point, progress: Progress): (reached: number) => void {
     const timer = new Timer();
     return (reached) => {
@@ -58,7 +58,7 @@ export function progressReporter({ revision }: Point, progress: Progress): (reac
     };
 }
 
-/** If a lease expires during the replay, it begins again with longer TTLs. */
+/** Runs `work` on an etcd with the point's data. If a lease expires during the replay, it starts again with longer TTLs. */
 export const withPoint = <T>(point: Point, progress: Progress, work: (rebuilt: Rebuilt) => Promise<T>): Promise<T> =>
     rebuild(point, progress, work, "exact").catch((error: unknown) =>
         error instanceof LeaseExpired ? rebuild(point, progress, work, "patient") : Promise.reject(error as Error),

@@ -18,10 +18,10 @@ message Message { int32 type = 1; uint64 to = 2; repeated Entry entries = 7; }
 `).root.lookupType("Message");
 const PROPOSAL = 2;
 
-/** Half of the longest election timeout, which etcd adds to a TTL that a checkpoint has nearly used up. */
+/** Renewals pause for at most half the longest election timeout, which etcd adds to a TTL that a checkpoint nearly used up. */
 const MAX_PAUSE = 5 * SECOND;
 
-/** It ends with the connection. If it fails for too long, the replay notices an expiry by its revision. */
+/** Renews until the connection closes. If renewals fail for too long, the replay detects the expiry by an extra revision. */
 export async function renewAllLeases(etcd: Connection, peerUrl: string, shortestTtl: () => number): Promise<void> {
     const pause = new Timer();
     for (let ttl = Infinity; !etcd.isClosed; await sleep(100)) {

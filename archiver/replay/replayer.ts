@@ -11,9 +11,9 @@ import { Pipeline } from "./pipeline";
 import { Wave, type Step } from "./transactions";
 
 const TIMEOUT = 10 * MINUTE;
-/** Without compaction, a long replay would outgrow the node's disk. */
+/** The replay compacts after this many bytes, or a long replay would fill the node's disk. */
 const COMPACT_AFTER_BYTES = 64 << 20;
-/** How many later segments may have a TTL that the archiver could not get at first. */
+/** How many later segments are searched for a TTL that is UNANSWERED in its own segment. */
 const LOOK_AHEAD = 5;
 
 /** Whether the revisions before this one are no longer needed. */
@@ -27,7 +27,7 @@ export class LeaseExpired extends Error {
 
 export class Replayer {
     private readonly guessed = new Set<string>();
-    /** Where the replay may compact, oldest first, and the bytes since the last of them. */
+    /** The revisions at which the replay may compact, oldest first. `bytes` counts from the last of them. */
     private readonly compactionPoints: number[] = [];
     private bytes = 0;
 
@@ -53,7 +53,7 @@ export class Replayer {
         return this.leases.revokeUnused(pipeline).finally(() => pipeline.close());
     }
 
-    /** Prepares the next wave while etcd applies this one. `onProgress` gets the revision reached. Returns what `readRevisions` does. */
+    /** Replays up to revision `to`, and prepares each wave while etcd applies the previous one. Returns the skipped damage. */
     async replay(
         history: History,
         segments: Segment[],
@@ -68,7 +68,7 @@ export class Replayer {
             onProgress?.(this.revision);
             applying = this.applyAll(wave.steps, pipeline);
             wave = new Wave();
-            // The next flush reports it.
+            // The next flush awaits `applying`, and throws its error.
             applying.catch(() => {});
         };
         try {
@@ -92,7 +92,6 @@ export class Replayer {
         }
     }
 
-    /** Does nothing if the revision is already compacted. */
     async compact(revision: number): Promise<void> {
         if (revision > 0) {
             await this.etcd
@@ -156,7 +155,7 @@ export class Replayer {
     private async apply(step: Step): Promise<void> {
         try {
             const { header, succeeded } = await this.etcd.call("KV/Txn", step.request, TIMEOUT);
-            // Only an expiry can undo the previous step.
+            // The guard fails only if a lease expiry has undone the previous step.
             this.advance(succeeded ? Number(header.revision) : Infinity);
         } catch (error) {
             if (/request timed out/.test(errorMessage(error))) {
@@ -178,7 +177,7 @@ export class Replayer {
         this.revision = reached;
     }
 
-    /** Steps without a response may have been applied. The proof of the last one shows that no expiry took its revision. */
+    /** Finds which unanswered steps etcd applied. The last one's postcondition shows that no lease expiry took its revision. */
     private async findPosition(steps: Step[]): Promise<void> {
         const revision = await this.fetchSettledRevision();
         const postcondition = steps.find((step) => step.revision === revision)?.postcondition;
@@ -191,7 +190,7 @@ export class Replayer {
         this.revision = revision;
     }
 
-    /** etcd gives up on a request after seven seconds, but still applies it. A read is answered once it has. */
+    /** etcd times a request out after seven seconds, but still applies it. A read succeeds only after that, so this retries. */
     private async fetchSettledRevision(): Promise<number> {
         for (const timeout = new Timer(TIMEOUT); ; await sleep(SECOND)) {
             try {

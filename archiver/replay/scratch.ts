@@ -46,7 +46,7 @@ export const restoreBase = (base: Backup, target: string): Promise<Leases> =>
         return withSnapshot(file, ({ leases }) => new Leases(leases));
     });
 
-/** Runs `work` as root, and stops etcd cleanly, so that it can start again from that directory. */
+/** Runs `work` as root on a temporary etcd, and then stops etcd cleanly, so that it can restart from `directory`. */
 export async function withScratch<T>(
     directory: string,
     mode: Mode,
@@ -94,16 +94,16 @@ function launch(directory: string, url: string, peerUrl: string, key: string, mo
         // etcd keeps as many Raft entries in memory as these two flags add up to, and an entry may have 1.5 MB.
         "snapshot-count": 100,
         [`${experimental}snapshot-catchup-entries`]: 1,
-        // etcd pauses after each batch, for the sake of clients that this one does not have.
+        // etcd pauses after each compaction batch to serve clients, and the temporary etcd has no others.
         [`${experimental}compaction-batch-limit`]: 10_000,
         "max-snapshots": 1,
         "max-wals": 1,
-        // Warnings would quote keys.
+        // etcd's warnings would put the user's keys into the log.
         "log-level": "error",
     };
     const output = fs.openSync(path.join(directory, "log"), "w");
     const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
-    // With more threads, half of the requests in a pipeline would overtake another. etcd applies them on one thread anyway.
+    // With more threads, half of a pipeline's requests would overtake another. etcd applies them on one thread anyway.
     const env = { ...process.env, GOMAXPROCS: "1" };
     const child = spawn("etcd", args, { env, stdio: ["ignore", output, output] });
     fs.closeSync(output);
@@ -123,13 +123,13 @@ async function connectWhenReady(child: ChildProcess, url: string, key: string, d
     throw new Error(`the temporary etcd did not start: ${lastLine.slice(0, 300)}`);
 }
 
-/** Reads need a token of exactly the current auth revision. This request accepts one from the future. */
+/** Reads need a token with exactly the current auth revision. AuthStatus, which returns it, accepts a higher one. */
 async function probeAuthRevision(url: string, key: string): Promise<number> {
     const etcd = await Connection.open(url, () => Promise.resolve(rootToken(key, 1e15)));
     return fetchAuthRevision(etcd).finally(() => etcd.close());
 }
 
-/** With its own signing key, the replay needs no password. */
+/** Signs a JWT for root with the temporary etcd's own key, so that the replay needs no password. */
 function rootToken(key: string, revision: number): string {
     const encoded = (value: object) => Buffer.from(JSON.stringify(value)).toString("base64url");
     const claims = `${encoded({ alg: "HS256", typ: "JWT" })}.${encoded({ username: "root", revision })}`;

@@ -1,4 +1,4 @@
-/** Resolves what a user asks for to one revision of one history, or refuses with the nearest points that can be restored. */
+/** Resolves a user's selector to one revision of one history, or refuses with the nearest points that can be restored. */
 import type { Contents } from "../catalogue/histories";
 import { formatPointName, parsePointName, type Moment } from "../catalogue/names";
 import { findWindows, type Window } from "../catalogue/windows";
@@ -34,7 +34,7 @@ const formatChoices = (points: Point[]): string =>
         .map(({ name, time, revision }) => `archive:${name} (${formatTime(time)}, revision ${revision})`)
         .join(" or ");
 
-/** Only a name selects another cluster ID than `clusterId`, because clusters may share a name. In a new stack, the ID is `none`. */
+/** Only a point's name selects an ID other than `clusterId`, because clusters may share a name. A new stack's ID is `none`. */
 export const resolve = (archive: Archive, selector: string, clusterId: string): Promise<Point> =>
     find(archive, selector, clusterId).catch((error: unknown) => {
         const flaws = error instanceof NotRestorable ? (archive.flaws ?? []).slice(0, 3) : [];
@@ -82,7 +82,7 @@ async function find(archive: Archive, selector: string, clusterId: string): Prom
     return refuseAmbiguous(selector, id, await Promise.all(matching.map(locate)));
 }
 
-/** The archive was given up because a replay of it failed, so only its bases are known to be right. */
+/** Warns if the point's history was abandoned after a failed verification. Only its bases are then known to be right. */
 export function warningFor({ history, revision }: Point): string | undefined {
     const isSuspect =
         history.successor?.reason === "mismatch" && !history.bases.some((base) => base.revision === revision);
@@ -122,7 +122,7 @@ function findHistoryEnd(windows: Window[], clusterId: string): Point {
     return pointAt(history, to);
 }
 
-/** Refuses if the store shows that there were later writes. */
+/** Returns the end of the newest window, or refuses if the store shows that there were later writes. */
 function findLatestPoint({ histories, backups }: Archive, own: Window[]): Point {
     const end = findHistoryEnd(own, own[0]!.history.clusterId);
     const { clusterId } = end.history;

@@ -2,7 +2,7 @@
 import { encode, MOD_REVISION, NUL, messageType, type Event } from "../etcd/messages";
 import { MAX_REQUEST_BYTES } from "./pipeline";
 
-/** etcd sends a pipeline's requests to Raft in nearly their order, so about one in a hundred must be sent again. */
+/** The most steps in flight. etcd passes them to Raft in nearly their order, so about one in a hundred must be sent again. */
 const MAX_WAVE = 256;
 const REQUEST = messageType("KV/Txn", "Request");
 
@@ -12,21 +12,21 @@ export interface Step {
     /** The granted TTL of each lease. */
     ttls: Record<string, number>;
     request: object;
-    /** Absent if it is too large for a pipeline. */
+    /** The encoded request, unless it is too large for a pipeline. */
     encoded?: Buffer;
     /** A comparison that holds after this step, and at no earlier moment of its wave. */
     postcondition?: object;
 }
 
 /**
- * Steps that may be sent together. Each is guarded by the proof of the one before, so a step that overtakes another changes nothing,
- * and neither do those after it.
+ * Steps that may be sent together. Each is guarded by the postcondition of the previous step, so a step that overtakes another
+ * changes nothing, and neither do the steps after it.
  */
 export class Wave {
     readonly steps: Step[] = [];
     private readonly putKeys = new Set<string>();
 
-    /** Whether this revision may follow. Otherwise it must begin the next wave. */
+    /** Whether a revision of this size may join the wave. Otherwise it must begin the next wave. */
     accepts(bytes: number): boolean {
         const last = this.steps.at(-1);
         return !last || (Boolean(last.postcondition && last.encoded) && this.steps.length < MAX_WAVE && isSmall(bytes));
@@ -37,7 +37,7 @@ export class Wave {
         const request = { compare: guard ? [guard] : [], success: toOperations(events) };
         events.filter(({ isDelete }) => !isDelete).forEach(({ kv }) => this.putKeys.add(kv.key.toString("latin1")));
         const { isDelete, kv } = events.at(-1)!;
-        // A key that was put in this wave may have been absent before, too.
+        // A deleted key's absence shows nothing if this wave put the key: it may have been absent before the put, too.
         const isConclusive = !isDelete || !this.putKeys.has(kv.key.toString("latin1"));
         const encoded = isSmall(bytes) ? encode(REQUEST, request) : undefined;
         this.steps.push({
@@ -69,7 +69,7 @@ function toOperations(events: Event[]): object[] {
     }
     const putAt = new Map(events.flatMap(({ isDelete }, index) => (isDelete ? [] : [[keys[index]!, index] as const])));
     return events.map((event, index) => {
-        // The deletes of the later keys then find nothing, and add no event.
+        // Delete from this key to the end. The deletes of the later keys then find nothing, and add no event.
         const isPutAgain = event.isDelete && (putAt.get(keys[index]!) ?? -1) > index;
         return {
             txn: { success: [isPutAgain ? { remove: { key: event.kv.key, rangeEnd: NUL } } : toOperation(event)] },

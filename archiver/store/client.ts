@@ -1,4 +1,4 @@
-/** The store, for the container that does not have its credentials. Every failure of the store is a StoreError. */
+/** The store's client, for the container without credentials. Every failure of the store is a StoreError. */
 import { once } from "events";
 import * as fs from "fs";
 import * as net from "net";
@@ -20,7 +20,7 @@ export async function call<N extends Name>(
     input?: () => AsyncIterable<Buffer>,
 ): Promise<ResultOf<N>[]> {
     const socket = await connect(operation === "stop" ? 0 : 10 * MINUTE);
-    // Longer than any operation's own timeout.
+    // The idle timeout is longer than any operation's own timeout.
     socket.on("error", () => {}).setTimeout(HOUR + MINUTE, () => socket.destroy());
     const sending = async () => {
         await send(socket, { kind: "request", operation, request });
@@ -49,7 +49,7 @@ export async function call<N extends Name>(
     }
 }
 
-/** The other container may still be starting. */
+/** Retries for that long, because the courier may still be starting. */
 async function connect(milliseconds: number): Promise<net.Socket> {
     for (const timeout = new Timer(milliseconds); ; await sleep(100)) {
         const socket = net.connect(socketPath());
@@ -66,7 +66,7 @@ export const list = async (listing: Listing): Promise<StoredFile[]> => (await ca
 export const upload = (file: string, target: string, options?: Omit<Upload, "target">): Promise<unknown> =>
     call("put", { target, ...options }, () => fs.createReadStream(file));
 
-/** The content of each file. It is empty if the file is unreadable, and undefined if it does not exist. */
+/** Returns each file's content: empty if the file is unreadable, and undefined if it does not exist. */
 export const download = async (files: { path: string }[]): Promise<(Buffer | undefined)[]> =>
     files.length === 0 ? [] : call("get", { paths: files.map(({ path }) => path) });
 

@@ -1,6 +1,6 @@
 /**
- * What the archiver can ask of the store. These functions run in the container that has the credentials, and client.ts calls them by
- * name. Each takes a request and a context, and yields its results. Paths are below the directory of the cluster's name.
+ * The store's operations. They run in the courier, which has the credentials, and client.ts calls them by name. Each takes a request
+ * and a context, and yields its results. Paths are relative to the store's directory for the cluster's name.
  */
 import { createHash } from "crypto";
 import * as fs from "fs";
@@ -15,9 +15,8 @@ import { StoreError } from "./wire";
 
 export interface Listing {
     directory: string;
-    /** How many levels to list. */
     depth?: number;
-    /** Lists the files in these subdirectories instead. */
+    /** If set, only the files in these subdirectories are listed, and `depth` is ignored. */
     only?: string[];
 }
 
@@ -57,7 +56,7 @@ async function detectRealDirectories(context: Context): Promise<boolean> {
 
 export interface Upload {
     target: string;
-    /** How many milliseconds the upload may make no progress. The caller repeats it. */
+    /** How many milliseconds the upload may stall before it fails. The caller retries it. */
     patience?: number;
     /** Whether an earlier attempt may have stored the file, which the store may then refuse to overwrite. */
     isRetry?: boolean;
@@ -94,7 +93,7 @@ const UNDECRYPTABLE =
     /failed to authenticate decrypted block|bad magic string|too short to be encrypted|truncated block header/;
 const IN_COLD_STORAGE = /InvalidObjectState|restore first|archive tier|BlobArchived/;
 
-/** Whether the error is about this file alone, and would come again. A cold segment is intact, so it must not count as damaged. */
+/** Whether the error is permanent and about this file alone. A segment in cold storage is intact, so it does not count. */
 const isUnreadable = ({ msg, object = "" }: LogEntry): boolean =>
     UNDECRYPTABLE.test(msg) || (IN_COLD_STORAGE.test(msg) && object.endsWith(".json"));
 
@@ -157,7 +156,7 @@ interface StepRequest {
     name?: string;
 }
 
-/** Runs a step of a scheduled backup or of a restore. It runs to its end, so that it leaves no partial upload. */
+/** Runs a step of a backup or a restore. It is not aborted if the client disconnects, so it leaves no partial upload. */
 async function step({ step, directory, name = "" }: StepRequest): Promise<void> {
     const env = {
         BACKUP_SELECTOR: name,
@@ -171,7 +170,6 @@ async function step({ step, directory, name = "" }: StepRequest): Promise<void> 
     await runStep(step, workPath("archiver", path.basename(directory)), env);
 }
 
-/** Ends the container. */
 const stop = (): Promise<void> => process.exit(0);
 
 async function runToEnd(output: AsyncIterator<string>): Promise<void> {

@@ -9,13 +9,13 @@ import { StoreError } from "./wire";
 /** rclone's exit code if a directory does not exist. */
 const NOT_FOUND = 3;
 
-/** What server.ts provides for one request. */
+/** The resources that server.ts provides for one request. */
 export interface Context {
-    /** An empty directory, which is deleted afterwards. */
+    /** An empty directory, which is deleted after the request. */
     directory: string;
     /** The content that the client sends. */
     input: AsyncIterable<Buffer>;
-    /** Aborted if the client has gone. */
+    /** Aborted when the client disconnects. */
     signal: AbortSignal;
 }
 
@@ -34,7 +34,7 @@ interface Options {
     onLog?: (entry: LogEntry) => void;
 }
 
-/** rclone's name for a directory. Throws if it, or one of the other paths, leads out of the cluster's directory. */
+/** Returns rclone's name for a directory. Throws if `directory` or one of `others` leads out of the cluster's directory. */
 export function remoteName(directory: string, ...others: string[]): string {
     const outside = [directory, ...others].find((each) => /(^|\/)\.\.(\/|$)|[\r\n]/.test(each));
     if (outside !== undefined) {

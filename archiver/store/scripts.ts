@@ -1,4 +1,4 @@
-/** Runs the scripts in scripts/backup/, each with a work directory of its own. Both containers do that. */
+/** Runs the scripts in scripts/backup/, each with a work directory of its own. Both containers use this module. */
 import { spawn, type ChildProcessWithoutNullStreams, type SpawnOptions } from "child_process";
 import { once } from "events";
 import * as fs from "fs";
@@ -9,7 +9,7 @@ import { StoreError } from "./wire";
 
 const RECURSIVELY = { recursive: true, force: true, maxRetries: 3 };
 
-/** A command that is interrupted must not leave a copy of the database behind. */
+/** The directories to delete on exit, so that an interrupted command leaves no copy of the database behind. */
 const directories = new Set<string>();
 process.on("exit", () => directories.forEach((directory) => fs.rmSync(directory, RECURSIVELY)));
 
@@ -37,7 +37,7 @@ export function startScript(
     });
 }
 
-/** What step_fail has recorded in this directory. */
+/** Reads the failure that a script's step_fail recorded in this directory. */
 export function readFailure(directory: string): StoreError | undefined {
     const text = fs.existsSync(`${directory}/error`) ? fs.readFileSync(`${directory}/error`, "utf8") : "";
     const [, cause, message] = /^([a-z-]+): (.*)/.exec(text) ?? [];
@@ -53,10 +53,10 @@ export async function runStep(step: string, directory: string, env: NodeJS.Proce
     child.stderr.setEncoding("utf8").on("data", (text: string) => (log = (log + text).slice(-300)));
     const [status, signal] = (await once(child, "exit")) as [number | null, string | null];
     try {
-        // verify.sh leaves its etcd to the end of its container.
+        // Kill the process group, because verify.sh leaves its etcd running until its container exits.
         process.kill(-child.pid!, "SIGKILL");
     } catch {
-        // Nothing was left.
+        // The group has no process left.
     }
     if (status !== 0) {
         const crash = `step ${step} ended with ${signal ?? `status ${status!}`}: ${log.replace(/\s+/g, " ").trim()}`;

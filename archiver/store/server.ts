@@ -1,4 +1,4 @@
-/** Serves operations.ts on the socket. Requests run side by side, so that a long download delays no upload. */
+/** Serves operations.ts on the socket. Requests run concurrently, so that a long download delays no upload. */
 import * as fs from "fs";
 import * as net from "net";
 
@@ -10,7 +10,7 @@ import { receiveItems, receiveMessages, send, socketPath, StoreError, type Messa
 type Operation = (request: unknown, context: Context) => AsyncIterable<unknown> | Promise<void>;
 
 export function serveStore(): net.Server {
-    // The work directory outlives a container.
+    // The work directory may hold files from before a container restart.
     fs.rmSync(workPath("courier"), { recursive: true, force: true, maxRetries: 3 });
     fs.mkdirSync(workPath("courier"), { recursive: true });
     return net.createServer((socket) => void serve(socket.on("error", () => {}))).listen(socketPath());

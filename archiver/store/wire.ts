@@ -41,7 +41,7 @@ export async function* receiveMessages(socket: Socket): AsyncGenerator<Message> 
     }
 }
 
-/** Throws unless the other side has said that they are complete. The socket stays open. */
+/** Yields the items up to the `end` message, and throws if that never comes. The socket stays open. */
 export async function* receiveItems<T>(messages: AsyncIterator<Message>): AsyncGenerator<T> {
     for (;;) {
         const message = (await messages.next().catch(() => undefined))?.value as Message | undefined;

@@ -7,7 +7,6 @@ export interface Container {
     env?: { name: string; value?: unknown; valueFrom?: unknown }[];
 }
 
-/** The load balancer fields of a Service. */
 export interface LoadBalancerService {
     metadata?: { annotations?: Record<string, string> };
     spec?: { type?: string; loadBalancerSourceRanges?: string[]; loadBalancerClass?: string };
@@ -39,12 +38,10 @@ interface Workload {
 
 const KINDS = /^kubernetes:(apps|batch|core)\/v1:(StatefulSet|Deployment|DaemonSet|CronJob|Job|Pod|PodTemplate)$/;
 
-/** The resource as a workload, if it is one. */
 export function workloadOf(type: string, props: Properties): Workload | undefined {
     return KINDS.test(type) ? (props as Workload) : undefined;
 }
 
-/** All containers of a workload, including init containers. */
 export function containersOf(workload: Workload = {}): Container[] {
     const template = workload.template ?? workload.spec?.template ?? workload.spec?.jobTemplate?.spec?.template;
     const spec = template?.spec ?? workload.spec;

@@ -15,7 +15,6 @@ import {
     type Properties,
 } from "./pods";
 
-/** Names that suggest a secret value. */
 const SECRET_NAME =
     /password|passwd|passphrase|(^|[-_])pass$|secret|token|credential|(api|private|access|jwt)[-_]?key/i;
 /**
@@ -44,7 +43,7 @@ const noPlainTextSecrets: ResourceValidationPolicy = {
             }
         }
         const data = type === "kubernetes:core/v1:ConfigMap" ? ((props as Properties).data ?? {}) : {};
-        // A script's name says what it does, not what it holds.
+        // A script is code, even if its name mentions a password.
         for (const key of Object.keys(data).filter((each) => SECRET_NAME.test(each) && !each.endsWith(".sh"))) {
             reportViolation(`${key} is in a ConfigMap, which is widely readable; use a Secret`);
         }
@@ -145,7 +144,7 @@ const backupsInProduction: StackValidationPolicy = {
     name: "backups-in-production",
     description:
         "A production etcd cluster has scheduled backups, because one fault or mistake can destroy all volumes.",
-    // Backups may be taken by other means.
+    // The rule is only advisory, because backups may be taken by other means.
     enforcementLevel: "advisory",
     configSchema: PRODUCTION,
     validateStack: ({ resources, getConfig }, reportViolation) => {
