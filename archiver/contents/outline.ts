@@ -31,13 +31,10 @@ export function mergeRuns(segments: Segment[]): Segment[] {
 
 export function cacheHour({ directory, segments }: Contents, hour: string): void {
     const own = `${directory}/${hour}`;
-    const entry: CachedHour = {
-        time: Date.now(),
-        runs: mergeRuns(segments.filter((each) => each.path.startsWith(own))),
-    };
+    const runs = mergeRuns(segments.filter((each) => each.path.startsWith(own)));
     try {
         fs.mkdirSync(workPath("hours"), { recursive: true });
-        fs.writeFileSync(cachePath(own), JSON.stringify(entry));
+        fs.writeFileSync(cachePath(own), JSON.stringify({ time: Date.now(), runs } satisfies CachedHour));
     } catch {
         // The disk may be full. Without a cache entry, the hour is listed again.
     }

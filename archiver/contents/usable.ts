@@ -38,16 +38,13 @@ export async function fetchAllUsable(histories: Contents[]): Promise<Usable[]> {
 export const fetchUsable = async (history: Contents): Promise<Usable> => (await fetchAllUsable([history]))[0]!;
 
 /** Keeps the usable bases that `choose` picks. It reads all manifests only if a pick is unusable or has another revision. */
-export async function fetchUsableAmong(
-    histories: Contents[],
-    choose: (history: Contents) => Backup[],
-): Promise<Usable[]> {
-    const chosen = histories.map((history) => ({ ...history, bases: choose(history) }));
+export async function fetchUsableAmong(all: Contents[], choose: (history: Contents) => Backup[]): Promise<Usable[]> {
+    const chosen = all.map((history) => ({ ...history, bases: choose(history) }));
     const results = await fetchAllUsable(chosen);
     const baseRevisions = ({ bases }: Contents) => bases.map(({ revision }) => revision).join();
     for (const [index, result] of results.entries()) {
         if (baseRevisions(result) !== baseRevisions(chosen[index]!)) {
-            const whole = await fetchUsable(histories[index]!);
+            const whole = await fetchUsable(all[index]!);
             results[index] = { ...whole, bases: choose(whole) };
         }
     }

@@ -144,12 +144,10 @@ export class Audit {
             all
                 .filter(({ successor }) => (successor?.time ?? soon) > soon - this.window)
                 .map((history) => ({ ...history, bases: basesToKeep(history.bases, soon, this.window) }));
-        const present = histories.flatMap(({ bases }) => bases);
+        const kept = histories.flatMap(({ bases }) => bases);
         // Retention thins older bases to one for each hour.
         const stillExists = ({ name, time }: Backup) =>
-            present.some(
-                (base) => base.name === name || (time < soon - DAY && hourStamp(base.time) === hourStamp(time)),
-            );
+            kept.some((base) => base.name === name || (time < soon - DAY && hourStamp(base.time) === hourStamp(time)));
         const known = this.bases.filter((history) => history.clusterId === clusterId);
         for (const { id, bases } of needed(known.map((history) => withAdditions(history, histories)))) {
             for (const { name } of bases.filter((base) => !stillExists(base))) {

@@ -15,10 +15,7 @@ import { Outbox } from "./outbox";
 import { Writer } from "./writer";
 
 /** A range of revisions without a segment. They were written between `notBefore` and `time`. */
-interface Hole {
-    history: History;
-    first: number;
-    last: number;
+interface Hole extends Pick<Missing, "history" | "first" | "last"> {
     notBefore: number;
     time: number;
 }

@@ -180,11 +180,8 @@ export class Replayer {
     /** Finds which unanswered steps etcd applied. The last one's postcondition shows that no lease expiry took its revision. */
     private async findPosition(steps: Step[]): Promise<void> {
         const revision = await this.fetchSettledRevision();
-        const postcondition = steps.find((step) => step.revision === revision)?.postcondition;
-        if (
-            revision > this.revision &&
-            !(postcondition && (await this.etcd.call("KV/Txn", { compare: [postcondition] })).succeeded)
-        ) {
+        const check = steps.find((step) => step.revision === revision)?.postcondition;
+        if (revision > this.revision && !(check && (await this.etcd.call("KV/Txn", { compare: [check] })).succeeded)) {
             throw new LeaseExpired();
         }
         this.revision = revision;

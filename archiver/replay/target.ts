@@ -165,9 +165,8 @@ async function findPointAtTime(window: Window, time: number): Promise<Point> {
     // Earlier segments may have expired.
     const start = history.segments.find(({ last }) => last >= from.revision)?.first ?? Infinity;
     const known = ended.reduce((newest, { last }) => Math.max(newest, last), Math.min(start - 1, from.revision));
-    const next = (await fetchRevisionsAround(window, known + 1)).find(
-        (each) => each.revision > known && each.time > time,
-    );
+    const revisions = await fetchRevisionsAround(window, known + 1);
+    const next = revisions.find((each) => each.revision > known && each.time > time);
     const revision = next ? next.revision - 1 : Math.max(known, from.revision);
     if (revision < from.revision) {
         throw new NotRestorable(

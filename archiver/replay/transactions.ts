@@ -39,6 +39,7 @@ export class Wave {
         const { isDelete, kv } = events.at(-1)!;
         // A deleted key's absence shows nothing if this wave put the key: it may have been absent before the put, too.
         const isConclusive = !isDelete || !this.putKeys.has(kv.key.toString("latin1"));
+        const postcondition = { target: MOD_REVISION, key: kv.key, modRevision: isDelete ? 0 : revision };
         const encoded = isSmall(bytes) ? encode(REQUEST, request) : undefined;
         this.steps.push({
             revision,
@@ -46,9 +47,7 @@ export class Wave {
             ttls,
             request,
             encoded: encoded && encoded.length <= MAX_REQUEST_BYTES ? encoded : undefined,
-            postcondition: isConclusive
-                ? { target: MOD_REVISION, key: kv.key, modRevision: isDelete ? 0 : revision }
-                : undefined,
+            postcondition: isConclusive ? postcondition : undefined,
         });
     }
 }

@@ -30,7 +30,7 @@ async function* list({ directory, depth = 1, only }: Listing, context: Context):
             yield Array.from(found, ([, size, name]) => ({ path: path.join(directory, name!), size: Number(size) }));
         }
     } catch (error) {
-        if (!isMissing(error)) {
+        if (!(error instanceof StoreError && error.code === "missing")) {
             throw error;
         }
         if (!(await detectRealDirectories(context))) {
@@ -39,8 +39,6 @@ async function* list({ directory, depth = 1, only }: Listing, context: Context):
         }
     }
 }
-
-const isMissing = (error: unknown): boolean => error instanceof StoreError && error.code === "missing";
 
 /** Only Azure's hierarchical namespace answers 404 for a directory without files. A SAS may forbid listing its container. */
 async function detectRealDirectories(context: Context): Promise<boolean> {

@@ -7,20 +7,18 @@ import * as path from "path";
 import { HOUR, variable, workPath } from "../support";
 import { StoreError } from "./wire";
 
-const RECURSIVELY = { recursive: true, force: true, maxRetries: 3 };
+const RM_RF = { recursive: true, force: true, maxRetries: 3 };
 
 /** The directories to delete on exit, so that an interrupted command leaves no copy of the database behind. */
 const directories = new Set<string>();
-process.on("exit", () => directories.forEach((directory) => fs.rmSync(directory, RECURSIVELY)));
+process.on("exit", () => directories.forEach((directory) => fs.rmSync(directory, RM_RF)));
 
 /** Runs `work` with an empty directory that both containers can use. */
 export async function inDirectory<T>(work: (directory: string) => Promise<T>): Promise<T> {
     fs.mkdirSync(workPath("archiver"), { recursive: true });
     const directory = fs.mkdtempSync(workPath("archiver", "work-"));
     directories.add(directory);
-    return work(directory).finally(() =>
-        fs.promises.rm(directory, RECURSIVELY).then(() => directories.delete(directory)),
-    );
+    return work(directory).finally(() => fs.promises.rm(directory, RM_RF).then(() => directories.delete(directory)));
 }
 
 export function startScript(

@@ -88,11 +88,8 @@ const oddReplicas: ResourceValidationPolicy = {
     configSchema: PRODUCTION,
     validateResource: (args, reportViolation) => {
         const set = productionSetOf(args);
-        if (!set) {
-            return;
-        }
-        const replicas = set.spec?.replicas ?? 1;
-        if (replicas < 3 || replicas % 2 === 0) {
+        const replicas = set?.spec?.replicas ?? 1;
+        if (set && (replicas < 3 || replicas % 2 === 0)) {
             reportViolation(`replicas is ${replicas}; in production, use an odd number of at least 3`);
         }
     },
