@@ -100,7 +100,8 @@ describe("a partial listing of the archive", () => {
             numRuns: seeds,
         })) {
             files.clear();
-            let [time, id] = [START, 10];
+            let time = START;
+            let id = 10;
             let history = new GeneratedHistory(`${id}`, 100, time, store);
             const selectors = ["latest"];
             for (const [index, [kind, pause]] of events.entries()) {
