@@ -2,12 +2,12 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../components";
-import { errorOf, HIDDEN, type Problem } from "../components/etcd-cluster/config/problem";
-import type { Key } from "../components/etcd-cluster/config/setting";
-import { KEYS } from "../components/etcd-cluster/features";
+import { errorOf, HIDDEN, type Problem } from "../components/etcd-cluster/settings/values/problem";
+import type { Key } from "../components/etcd-cluster/settings/values/setting";
+import { KEYS } from "../components/etcd-cluster/settings/topics";
 import { omitUndefined } from "../components/etcd-cluster/util/omit-undefined";
-import { normalized } from "../components/etcd-cluster/validation/normalize";
-import { problemsOf } from "../components/etcd-cluster/validation/validate";
+import { normalized } from "../components/etcd-cluster/settings/validation/normalize";
+import { problemsOf } from "../components/etcd-cluster/settings/validation/validate";
 import { Project } from "./project";
 
 const isSetting = (key: string): key is Key => KEYS.includes(key as Key);

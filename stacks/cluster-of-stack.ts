@@ -10,8 +10,8 @@ import {
     explicitProviderOf,
     providerSettingsOf,
     type ProviderSettings,
-} from "../components/etcd-cluster/preflight/provider-settings";
-import { withHooks } from "../components/etcd-cluster/shared/extension";
+} from "../components/etcd-cluster/update/api/provider-settings";
+import { withHooks } from "../components/etcd-cluster/update/engine/extension";
 import { resourceHook } from "../components/etcd-cluster/util/hooks";
 import { quoted } from "../components/etcd-cluster/util/quoted";
 import { unknownOutput } from "../components/etcd-cluster/util/sdk-internals";

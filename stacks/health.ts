@@ -6,9 +6,9 @@ import type { V1Pod } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdCluster } from "../components";
-import { membersOf, tryRequest } from "../components/etcd-cluster/preflight/api-server";
-import { connectTo, hasEngine } from "../components/etcd-cluster/preflight/connect";
-import { reportIgnoredRestart } from "../components/etcd-cluster/preflight/kubectl-rollout";
+import { membersOf, tryRequest } from "../components/etcd-cluster/update/api/api-server";
+import { connectTo, hasEngine } from "../components/etcd-cluster/update/api/connect";
+import { reportIgnoredRestart } from "../components/etcd-cluster/update/preflight/kubectl-rollout";
 import { REFRESHING_UPDATE } from "../components/etcd-cluster/names";
 
 /** Warns if members are not Ready after the update. Stays silent if the API server does not answer. */

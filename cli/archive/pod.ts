@@ -5,9 +5,9 @@ import type { Readable } from "stream";
 import type { V1Pod } from "@kubernetes/client-node";
 
 import { END, EXIT_NOT_RESTORABLE, type ListedPoint, type ListedWindow } from "../../archiver/protocol";
-import { millisecondsIn } from "../../components/etcd-cluster/config/spelling/durations";
+import { millisecondsIn } from "../../components/etcd-cluster/settings/values/durations";
 import { ARCHIVER_CONTAINER } from "../../components/etcd-cluster/names";
-import { pointSelector } from "../../components/etcd-cluster/recovery/points";
+import { pointSelector } from "../../components/etcd-cluster/settings/formats/recovery-points";
 import { endingWithInput } from "../cluster/cluster";
 import { extractError, waitForExit } from "../cluster/kubectl";
 import { createdAt } from "../cluster/pods";

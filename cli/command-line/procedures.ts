@@ -1,9 +1,9 @@
 /** The command line of `rotate` and `migrate`. */
 import { InvalidArgumentError, type Command } from "commander";
 
-import { parseQuantity } from "../../components/etcd-cluster/config/quantity";
-import { choice, size } from "../../components/etcd-cluster/config/spelling/scalars";
-import { EtcdTls } from "../../components/etcd-cluster/tls/args";
+import { parseQuantity } from "../../components/etcd-cluster/settings/values/quantity";
+import { choice, size } from "../../components/etcd-cluster/settings/values/scalar-spelling";
+import { EtcdTls } from "../../components/etcd-cluster/settings/types/tls";
 import { perform } from "../commands/procedure";
 import type { Procedure, ProcedureOptions } from "../procedures/procedure";
 import { PASSWORD_ROTATION } from "../procedures/root-password";

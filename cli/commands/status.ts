@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "timers/promises";
 
 import type { V1CronJob } from "@kubernetes/client-node";
 
-import { nextRunOf } from "../../components/etcd-cluster/config/cron";
+import { nextRunOf } from "../../components/etcd-cluster/settings/values/cron";
 import { describeArchive, readArchive } from "../archive/state";
 import { describeResults, NOT_SCHEDULED, type Results } from "../backup/results";
 import { findFirstExpiry } from "../cluster/certificates";

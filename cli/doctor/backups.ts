@@ -1,7 +1,7 @@
 /** The findings about backups. Scheduled ones are checked by their result: the age of the newest verified one. */
 import type { CoreV1Event, V1CronJob, V1Job } from "@kubernetes/client-node";
 
-import { nextRunOf } from "../../components/etcd-cluster/config/cron";
+import { nextRunOf } from "../../components/etcd-cluster/settings/values/cron";
 import { lastBackupFailure } from "../backup/results";
 import type { Cluster } from "../cluster/cluster";
 import { containerStatuses, createdAt } from "../cluster/pods";

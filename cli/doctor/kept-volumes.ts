@@ -6,7 +6,7 @@ import {
     confirmationCommand,
     deletionArguments,
     keepCommand,
-} from "../../components/etcd-cluster/recovery/kept-volumes";
+} from "../../components/etcd-cluster/update/preflight/kept-volume-commands";
 import { quorumSurvives } from "../cluster/evidence";
 import { keepsVolumes } from "../cluster/versions";
 import { findPvc, memberReason, type Member, type View } from "../cluster/view";

@@ -1,5 +1,5 @@
 /** Chooses between a join and a copy, and refuses a source for which neither is safe. */
-import { TESTED_VERSIONS } from "../../components/etcd-cluster/images/supported-versions";
+import { TESTED_VERSIONS } from "../../components/etcd-cluster/settings/formats/versions";
 import { printable } from "../support/output";
 import { alarmProblems, volumeProblems } from "./chart-changes";
 import { podNames, WITH_CONFIG_KEYS, type Source } from "./source";

@@ -1,6 +1,6 @@
 /** The first plan of `migrate from`: the method, and the settings for the new stack. */
-import { choice, folded } from "../../components/etcd-cluster/config/spelling/scalars";
-import { versionOfImage } from "../../components/etcd-cluster/images/supported-versions";
+import { choice, folded } from "../../components/etcd-cluster/settings/values/scalar-spelling";
+import { versionOfImage } from "../../components/etcd-cluster/settings/formats/versions";
 import type { Plan } from "../plans/plan";
 import type { Change } from "../stack/stack";
 import { Refusal } from "../support/errors";

@@ -1,10 +1,10 @@
 /** Validates the settings that the stack will have, with the component's own checks. */
-import type { EtcdOptions } from "../../components/etcd-cluster/config/options";
-import { formatProblem } from "../../components/etcd-cluster/config/problem";
-import type { PlainArgs } from "../../components/etcd-cluster/config/setting";
-import { KEYS } from "../../components/etcd-cluster/features";
-import { resolve } from "../../components/etcd-cluster/validation/options";
-import { problemsOf } from "../../components/etcd-cluster/validation/validate";
+import type { EtcdOptions } from "../../components/etcd-cluster/settings/options";
+import { formatProblem } from "../../components/etcd-cluster/settings/values/problem";
+import type { PlainArgs } from "../../components/etcd-cluster/settings/values/setting";
+import { KEYS } from "../../components/etcd-cluster/settings/topics";
+import { resolve } from "../../components/etcd-cluster/settings/options/resolve";
+import { problemsOf } from "../../components/etcd-cluster/settings/validation/validate";
 import { argsOfConfig } from "../../stacks/config";
 import type { OwnSettings } from "./own-settings";
 import type { Derived } from "./settings";

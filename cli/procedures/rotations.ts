@@ -1,6 +1,6 @@
 /** The steps that rotate the CA and an application's login. */
 import { clientSecretName } from "../../components/etcd-cluster/names";
-import { FIRST_CA } from "../../components/etcd-cluster/shared/tls-sources";
+import { FIRST_CA } from "../../components/etcd-cluster/settings/options/tls-sources";
 import { Refusal, UsageError } from "../support/errors";
 import { quoted } from "../support/output";
 import type { Procedure } from "./procedure";

@@ -1,6 +1,6 @@
 /** The steps between two sources of certificates: the old one, prepare, switch, the new one. They work in either direction. */
 import { CONTAINER } from "../../components/etcd-cluster/names";
-import type { EtcdTls, EtcdTlsStage } from "../../components/etcd-cluster/tls/args";
+import type { EtcdTls, EtcdTlsStage } from "../../components/etcd-cluster/settings/types/tls";
 import type { Cluster } from "../cluster/cluster";
 import { Refusal, UsageError } from "../support/errors";
 import { quoted } from "../support/output";

@@ -2,7 +2,7 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import type { ProviderSettings } from "../../components/etcd-cluster/preflight/provider-settings";
+import type { ProviderSettings } from "../../components/etcd-cluster/update/api/provider-settings";
 import { Project } from "../../stacks/project";
 import { DESCRIPTION_FILE, type Description } from "../../stacks/records";
 import type { Selection } from "../cluster/cluster";

@@ -2,7 +2,7 @@
 import type { ResourceValidationArgs, ResourceValidationPolicy, StackValidationPolicy } from "@pulumi/policy";
 import * as pulumi from "@pulumi/pulumi";
 
-import { isRestricted } from "../../components/etcd-cluster/network/load-balancer";
+import { isRestricted } from "../../components/etcd-cluster/settings/checks/load-balancer";
 import {
     containersOf,
     covers,

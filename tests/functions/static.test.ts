@@ -4,7 +4,7 @@ import { execFileSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
-import { scriptsFor, type Workload } from "../../components/etcd-cluster/shared/scripts";
+import { scriptsFor, type Workload } from "../../components/etcd-cluster/resources/shared/scripts";
 import { isEntryPoint, scriptNames, SCRIPTS, sourcedBy } from "../../tools/support/scripts";
 
 const files = scriptNames();

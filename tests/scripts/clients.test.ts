@@ -6,7 +6,7 @@ import { createHash } from "crypto";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClient } from "../../components";
-import { userListSecret } from "../../components/etcd-cluster/clients/secrets";
+import { userListSecret } from "../../components/etcd-cluster/resources/clients/secrets";
 import { valueOf } from "../support/unit/mocks";
 import { base64, call, login, put, readPrefix } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";

@@ -1,8 +1,8 @@
 // etcd reads its compaction settings from the pod template's variables, and compacts automatically.
 import assert from "node:assert/strict";
 
-import { etcdContainer } from "../../components/etcd-cluster/members/etcd-container";
-import { resolve } from "../../components/etcd-cluster/validation/options";
+import { etcdContainer } from "../../components/etcd-cluster/resources/members/etcd-container";
+import { resolve } from "../../components/etcd-cluster/settings/options/resolve";
 import { base64, call, decode, login, put, type KeyValue } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";
 import type { FakePod } from "../support/shell/pod";

@@ -2,8 +2,8 @@
 // again.
 import assert from "node:assert/strict";
 
-import { etcdContainer } from "../../components/etcd-cluster/members/etcd-container";
-import { resolve } from "../../components/etcd-cluster/validation/options";
+import { etcdContainer } from "../../components/etcd-cluster/resources/members/etcd-container";
+import { resolve } from "../../components/etcd-cluster/settings/options/resolve";
 import { login, put, readPrefix } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";
 import type { FakePod } from "../support/shell/pod";

@@ -2,8 +2,8 @@
 // StorageClass does not allow it. The CSI driver is simulated.
 import assert from "node:assert/strict";
 
-import { pvcVerbsFor } from "../../components/etcd-cluster/shared/rbac";
-import { memberAccess } from "../../components/etcd-cluster/members/rbac";
+import { pvcVerbsFor } from "../../components/etcd-cluster/resources/shared/rbac";
+import { memberAccess } from "../../components/etcd-cluster/resources/members/rbac";
 import { Cluster } from "../support/shell/cluster";
 import { environment } from "../support/shell/environment";
 import type { FakePod } from "../support/shell/pod";

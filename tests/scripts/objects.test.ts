@@ -5,8 +5,8 @@ import assert from "node:assert/strict";
 import * as fc from "fast-check";
 
 import type { EtcdClusterArgs } from "../../components";
-import { normalized } from "../../components/etcd-cluster/validation/normalize";
-import { problemsOf } from "../../components/etcd-cluster/validation/validate";
+import { normalized } from "../../components/etcd-cluster/settings/validation/normalize";
+import { problemsOf } from "../../components/etcd-cluster/settings/validation/validate";
 import { plausibleArgs, SEED } from "../support/unit/arbitrary-args";
 import { borderlineArgs, borderlineTimes } from "../support/unit/borderline-args";
 import { madeByControllers, registeredObjects, type KubernetesObject } from "../support/registered-objects";

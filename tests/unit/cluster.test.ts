@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../components";
-import { hashOf, scriptsFor } from "../../components/etcd-cluster/shared/scripts";
+import { hashOf, scriptsFor } from "../../components/etcd-cluster/resources/shared/scripts";
 import { registerCluster } from "../support/unit/component";
 import { CONFIGURATIONS } from "../support/unit/configurations";
 import { mockEngine, valueOf, warningsDuring, type Answers, type Registered } from "../support/unit/mocks";

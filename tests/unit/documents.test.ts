@@ -4,8 +4,8 @@ import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
-import { prometheusRule } from "../../components/etcd-cluster/monitoring/prometheus";
-import { resolve } from "../../components/etcd-cluster/validation/options";
+import { prometheusRule } from "../../components/etcd-cluster/resources/monitoring/prometheus";
+import { resolve } from "../../components/etcd-cluster/settings/options/resolve";
 import { CHECKOUT } from "../../tools/support/paths";
 import { sourceFiles } from "../../tools/test-runner/source-files";
 

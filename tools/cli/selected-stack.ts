@@ -2,7 +2,7 @@
  * Reads a stack that the user created with their own Pulumi CLI and backend. Secrets stay encrypted, so no passphrase is needed,
  * unless one of the few values used here is itself a secret.
  */
-import type { ProviderSettings } from "../../components/etcd-cluster/preflight/provider-settings";
+import type { ProviderSettings } from "../../components/etcd-cluster/update/api/provider-settings";
 import { CHECKOUT } from "../support/paths";
 import { collect } from "../support/run";
 import { find } from "../toolchain/packages";

@@ -6,7 +6,7 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import type { ProviderSettings } from "../../components/etcd-cluster/preflight/provider-settings";
+import type { ProviderSettings } from "../../components/etcd-cluster/update/api/provider-settings";
 import { isContent, readKubeconfig, targetOf } from "../../stacks/kubeconfig";
 import { CHECKOUT } from "../support/paths";
 import type { SelectedStack } from "./selected-stack";

@@ -2,7 +2,7 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { resolve } from "../../../components/etcd-cluster/validation/options";
+import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
 import { exits } from "../../support/e2e/cli";
 import { EtcdView } from "../../support/e2e/etcd";
 import { kubectl } from "../../support/e2e/kubectl";

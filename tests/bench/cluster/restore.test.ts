@@ -7,7 +7,7 @@ import { randomBytes } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
-import { resolve } from "../../../components/etcd-cluster/validation/options";
+import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
 import { must } from "../../../tools/support/run";
 import { Bucket } from "../../support/bucket";
 import { backUp, loseAllVolumes } from "../../support/e2e/backups";

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
-import { resolve } from "../../../components/etcd-cluster/validation/options";
+import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
 import { must } from "../../../tools/support/run";
 import { backUp, createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";
 import { seed } from "../../support/e2e/data";

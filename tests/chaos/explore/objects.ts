@@ -1,5 +1,5 @@
 /** Creates, changes and deletes Kubernetes objects the way Pulumi does. */
-import { ACCEPT_VOLUMES } from "../../../components/etcd-cluster/members/request";
+import { ACCEPT_VOLUMES } from "../../../components/etcd-cluster/resources/members/request";
 import { namesOf, RECOVER_FROM } from "../../../components/etcd-cluster/names";
 import type { Cluster } from "../../support/shell/cluster";
 import { environment } from "../../support/shell/environment";

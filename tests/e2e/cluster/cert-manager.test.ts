@@ -13,8 +13,8 @@ import {
     clientCertificate,
     memberCertificate,
     selfSignedIssuer,
-} from "../../../components/etcd-cluster/tls/cert-manager";
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+} from "../../../components/etcd-cluster/resources/tls/cert-manager";
+import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { plausibleArgs, SEED } from "../../support/unit/arbitrary-args";
 import { installDefinitions, SimulatedCertManager, removeDefinitions } from "../../support/e2e/cert-manager";
 import { servedTo } from "../../support/certificates";

@@ -2,8 +2,8 @@
 // Each change must pass, or be refused by one of the program's guards.
 import assert from "node:assert/strict";
 
-import type { PlainArgs } from "../../../components/etcd-cluster/config/setting";
-import { KEYS } from "../../../components/etcd-cluster/features";
+import type { PlainArgs } from "../../../components/etcd-cluster/settings/values/setting";
+import { KEYS } from "../../../components/etcd-cluster/settings/topics";
 import { alters, argsOf, byPreview, byStack, CHANGES, type Change } from "../../support/changes/batches";
 import { installDefinitions, removeDefinitions } from "../../support/e2e/cert-manager";
 import { define, PROMETHEUS_TYPES, undefine } from "../../support/e2e/definitions";

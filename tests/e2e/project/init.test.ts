@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
-import { resolve } from "../../../components/etcd-cluster/validation/options";
+import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
 import { CLI_BIN } from "../../../tools/cli/etcd-cluster";
 import { CHECKOUT } from "../../../tools/support/paths";
 import { createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";

@@ -8,7 +8,7 @@ import * as path from "path";
 
 import { buildSync } from "esbuild";
 
-import { bundle } from "../../../components/etcd-cluster/backup/archive/bundle";
+import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
 import type { ArchiveStatus } from "../../../archiver/protocol";
 import { collect, type Outcome } from "../../../tools/support/run";
 import { signal } from "../../../tools/support/signal";

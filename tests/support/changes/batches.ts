@@ -1,9 +1,9 @@
 // Generates a change of every setting, and groups the changes so that few stacks and previews cover them all.
 import { isDeepStrictEqual } from "util";
 
-import type { Key, PlainArgs } from "../../../components/etcd-cluster/config/setting";
-import { KEYS } from "../../../components/etcd-cluster/features";
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+import type { Key, PlainArgs } from "../../../components/etcd-cluster/settings/values/setting";
+import { KEYS } from "../../../components/etcd-cluster/settings/topics";
+import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { VALUES } from "./values";
 
 /** `from` and `to` have the same keys. An undefined value means that the setting must be unset. */

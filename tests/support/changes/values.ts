@@ -1,6 +1,6 @@
 // The values between which each setting is changed. A setting without an entry is a type error.
-import type { Key, PlainArgs } from "../../../components/etcd-cluster/config/setting";
-import { DEFAULT_IMAGES } from "../../../components/etcd-cluster/images/defaults";
+import type { Key, PlainArgs } from "../../../components/etcd-cluster/settings/values/setting";
+import { DEFAULT_IMAGES } from "../../../components/etcd-cluster/settings/formats/default-images";
 import { BACKUP_NAME } from "../unit/configurations";
 
 export interface Values {

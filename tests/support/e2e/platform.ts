@@ -7,7 +7,7 @@ import { json } from "stream/consumers";
 
 import type { KubernetesObject, V1Job, V1PodSpec } from "@kubernetes/client-node";
 
-import { parseQuantity } from "../../../components/etcd-cluster/config/quantity";
+import { parseQuantity } from "../../../components/etcd-cluster/settings/values/quantity";
 import { TestCa } from "../shell/tls";
 import { sleep, waitFor } from "../shell/wait";
 import { read } from "./api";

@@ -1,7 +1,7 @@
 // Checks that a cluster's objects stay small enough to read, and do not embed the scripts.
 import assert from "node:assert/strict";
 
-import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
+import { scriptsFor } from "../../../components/etcd-cluster/resources/shared/scripts";
 import type { EtcdStack } from "./stack";
 
 /** Every kind that the program creates, directly or through a controller. */

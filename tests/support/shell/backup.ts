@@ -10,7 +10,7 @@ import * as path from "path";
 import { promisify } from "util";
 
 import type { EtcdBackupS3 } from "../../../components";
-import { storeEnvironment } from "../../../components/etcd-cluster/backup/store";
+import { storeEnvironment } from "../../../components/etcd-cluster/resources/backup/store";
 import type { Plain } from "../../../components/etcd-cluster/util/unresolved";
 import type { Cluster } from "./cluster";
 import { environment } from "./environment";

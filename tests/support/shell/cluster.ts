@@ -6,12 +6,12 @@ import * as path from "path";
 import { promisify } from "util";
 
 import type { EtcdAuthTokenType } from "../../../components";
-import type { EtcdOptions } from "../../../components/etcd-cluster/config/options";
-import { NEW_TOKEN_TYPE, tokenVariables } from "../../../components/etcd-cluster/credentials/login-tokens";
-import { ACCEPT_VOLUMES, ETCD_MINOR, KEPT_VOLUMES } from "../../../components/etcd-cluster/members/request";
+import type { EtcdOptions } from "../../../components/etcd-cluster/settings/options";
+import { NEW_TOKEN_TYPE, tokenVariables } from "../../../components/etcd-cluster/resources/credentials/login-tokens";
+import { ACCEPT_VOLUMES, ETCD_MINOR, KEPT_VOLUMES } from "../../../components/etcd-cluster/resources/members/request";
 import { namesOf, RECOVER_FROM } from "../../../components/etcd-cluster/names";
-import { scriptEnvironment } from "../../../components/etcd-cluster/pods/pod";
-import { resolve } from "../../../components/etcd-cluster/validation/options";
+import { scriptEnvironment } from "../../../components/etcd-cluster/resources/pods/pod";
+import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
 import { Writer } from "./client";
 import { environment } from "./environment";
 import type { DnsServer } from "./dns";

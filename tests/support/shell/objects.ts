@@ -1,14 +1,14 @@
 // The Kubernetes objects that one cluster's scripts use. RBAC and the ConfigMaps come from the program's own manifests.
-import { backupAccess } from "../../../components/etcd-cluster/backup/rbac";
-import { backupResults } from "../../../components/etcd-cluster/backup/results";
-import { defragmentationAccess } from "../../../components/etcd-cluster/defrag/rbac";
-import { clusterStateConfigMap } from "../../../components/etcd-cluster/members/cluster-state";
-import { disruptionBudget } from "../../../components/etcd-cluster/members/disruption-budget";
-import { memberAccess } from "../../../components/etcd-cluster/members/rbac";
-import { requestConfigMap } from "../../../components/etcd-cluster/members/request";
+import { backupAccess } from "../../../components/etcd-cluster/resources/backup/rbac";
+import { backupResults } from "../../../components/etcd-cluster/resources/backup/results";
+import { defragmentationAccess } from "../../../components/etcd-cluster/resources/defrag/rbac";
+import { clusterStateConfigMap } from "../../../components/etcd-cluster/resources/members/cluster-state";
+import { disruptionBudget } from "../../../components/etcd-cluster/resources/members/disruption-budget";
+import { memberAccess } from "../../../components/etcd-cluster/resources/members/rbac";
+import { requestConfigMap } from "../../../components/etcd-cluster/resources/members/request";
 import { namesOf } from "../../../components/etcd-cluster/names";
-import { rolloutAccess } from "../../../components/etcd-cluster/rollout/rbac";
-import { resolve } from "../../../components/etcd-cluster/validation/options";
+import { rolloutAccess } from "../../../components/etcd-cluster/resources/rollout/rbac";
+import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
 
 export interface Names {
     set: string;

@@ -1,6 +1,6 @@
 // Test certificates, issued for the names that the program uses.
-import type { EtcdOptions } from "../../../components/etcd-cluster/config/options";
-import { certificateNames } from "../../../components/etcd-cluster/tls/subject-alternative-names";
+import type { EtcdOptions } from "../../../components/etcd-cluster/settings/options";
+import { certificateNames } from "../../../components/etcd-cluster/resources/tls/subject-alternative-names";
 import { reveal } from "../../../tools/dev-cluster/providers/shared/values";
 import { makeLocallySigned, makeRequest, makeSelfSigned } from "../../../tools/dev-cluster/providers/tls/certificates";
 import { makeKey } from "../../../tools/dev-cluster/providers/tls/keys";

@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 
 import type { EtcdClusterArgs } from "../../../components";
-import type { PlainArgs } from "../../../components/etcd-cluster/config/setting";
+import type { PlainArgs } from "../../../components/etcd-cluster/settings/values/setting";
 import { CASES, HOSTILE, type Cases } from "./argument-cases";
 
 type Key = keyof EtcdClusterArgs;

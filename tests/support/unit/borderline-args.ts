@@ -3,9 +3,9 @@
 import * as fc from "fast-check";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { normalized } from "../../../components/etcd-cluster/validation/normalize";
-import { ZONES_BY_AREA } from "../../../components/etcd-cluster/backup/time-zone-names";
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+import { normalized } from "../../../components/etcd-cluster/settings/validation/normalize";
+import { ZONES_BY_AREA } from "../../../components/etcd-cluster/settings/formats/time-zone-names";
+import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 
 const of = fc.constantFrom;
 const joined = (separator: string, ...parts: fc.Arbitrary<unknown>[]): fc.Arbitrary<string> =>

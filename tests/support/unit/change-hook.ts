@@ -2,8 +2,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../../components";
-import type { Recorded } from "../../../components/etcd-cluster/config/guard";
-import { frozenInputs, refusals, refuseFrozenChanges } from "../../../components/etcd-cluster/validation/changes";
+import type { Recorded } from "../../../components/etcd-cluster/update/guards/guard";
+import { frozenInputs, refusals, refuseFrozenChanges } from "../../../components/etcd-cluster/update/guards";
 import { warningsDuring } from "./mocks";
 import { validated } from "./validation";
 

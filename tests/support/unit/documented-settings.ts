@@ -3,8 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import ts from "typescript";
 import { parse } from "yaml";
 
-import { KEYS, SETTINGS } from "../../../components/etcd-cluster/features";
-import type { Key } from "../../../components/etcd-cluster/config/setting";
+import { KEYS, SETTINGS } from "../../../components/etcd-cluster/settings/topics";
+import type { Key } from "../../../components/etcd-cluster/settings/values/setting";
 
 /** Settings by key, as a stack's configuration file or a program has them. */
 export type Example = Record<string, unknown>;

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { podTemplate, statefulSet } from "../../../components/etcd-cluster/members/stateful-set";
-import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
+import { podTemplate, statefulSet } from "../../../components/etcd-cluster/resources/members/stateful-set";
+import { scriptsFor } from "../../../components/etcd-cluster/resources/shared/scripts";
 import { optionsOf } from "./options";
 
 export const LABELS = { "k8s-app": "infra-etcd-cluster", app: "etcd" };

@@ -1,6 +1,6 @@
 // Turns parts of plain arguments into Outputs, and has arguments that together use every setting that accepts one.
-import { EACH_SETTING } from "../../../components/etcd-cluster/features";
-import type { PlainArgs } from "../../../components/etcd-cluster/config/setting";
+import { EACH_SETTING } from "../../../components/etcd-cluster/settings/topics";
+import type { PlainArgs } from "../../../components/etcd-cluster/settings/values/setting";
 import { ALL_POD_SETTINGS } from "./all-pod-settings";
 import { CONFIGURATIONS, ROLLBACK } from "./configurations";
 

@@ -2,9 +2,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../../components";
-import type { EtcdOptions } from "../../../components/etcd-cluster/config/options";
-import { validate } from "../../../components/etcd-cluster/validation/validate";
-import { logWarnings } from "../../../components/etcd-cluster/validation/warnings";
+import type { EtcdOptions } from "../../../components/etcd-cluster/settings/options";
+import { validate } from "../../../components/etcd-cluster/settings/validation/validate";
+import { logWarnings } from "../../../components/etcd-cluster/update/arguments/warnings";
 import { optionsOf } from "./options";
 
 /** The options for these arguments. Throws if they are invalid. */

@@ -2,19 +2,19 @@
 import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
-import type { EtcdBackup, EtcdBackupS3 } from "../../../components/etcd-cluster/backup/args";
-import { backupCronJob } from "../../../components/etcd-cluster/backup/cron-job";
-import { backupGate, beforeChangeJob } from "../../../components/etcd-cluster/backup/gate";
-import { backupAccess, restoreAccess } from "../../../components/etcd-cluster/backup/rbac";
-import { restoreJob } from "../../../components/etcd-cluster/backup/restore";
-import { storeEnvironment } from "../../../components/etcd-cluster/backup/store";
-import { longestInterval } from "../../../components/etcd-cluster/config/cron";
-import { podTemplate } from "../../../components/etcd-cluster/members/stateful-set";
-import { networkPolicy } from "../../../components/etcd-cluster/network/policies";
-import { hashOf, scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
+import type { EtcdBackup, EtcdBackupS3 } from "../../../components/etcd-cluster/settings/types/backup";
+import { backupCronJob } from "../../../components/etcd-cluster/resources/backup/cron-job";
+import { backupGate, beforeChangeJob } from "../../../components/etcd-cluster/resources/backup/gate";
+import { backupAccess, restoreAccess } from "../../../components/etcd-cluster/resources/backup/rbac";
+import { restoreJob } from "../../../components/etcd-cluster/resources/backup/restore";
+import { storeEnvironment } from "../../../components/etcd-cluster/resources/backup/store";
+import { longestInterval } from "../../../components/etcd-cluster/settings/values/cron";
+import { podTemplate } from "../../../components/etcd-cluster/resources/members/stateful-set";
+import { networkPolicy } from "../../../components/etcd-cluster/resources/network/policies";
+import { hashOf, scriptsFor } from "../../../components/etcd-cluster/resources/shared/scripts";
 import type { Plain } from "../../../components/etcd-cluster/util/unresolved";
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
-import { normalized } from "../../../components/etcd-cluster/validation/normalize";
+import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
+import { normalized } from "../../../components/etcd-cluster/settings/validation/normalize";
 import { validated } from "../../support/unit/validation";
 import { optionsOf } from "../../support/unit/options";
 

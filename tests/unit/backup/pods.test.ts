@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
-import type { EtcdBackup } from "../../../components/etcd-cluster/backup/args";
+import type { EtcdBackup } from "../../../components/etcd-cluster/settings/types/backup";
 import { registerCluster } from "../../support/unit/component";
 import { ROLLBACK } from "../../support/unit/configurations";
 import type { Registered } from "../../support/unit/mocks";

@@ -4,11 +4,11 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { backupLocation } from "../../../components/etcd-cluster/backup";
-import { storeEnvironment } from "../../../components/etcd-cluster/backup/store";
-import { errorOf } from "../../../components/etcd-cluster/config/problem";
-import { requestedBackup } from "../../../components/etcd-cluster/recovery/points";
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+import { backupLocation } from "../../../components/etcd-cluster/resources/backup";
+import { storeEnvironment } from "../../../components/etcd-cluster/resources/backup/store";
+import { errorOf } from "../../../components/etcd-cluster/settings/values/problem";
+import { requestedBackup } from "../../../components/etcd-cluster/settings/formats/recovery-points";
+import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { clusterArgs } from "../../../stacks/config";
 import { BACKUP_NAME, ROLLBACK } from "../../support/unit/configurations";
 import { validated } from "../../support/unit/validation";

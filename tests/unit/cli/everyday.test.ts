@@ -14,7 +14,7 @@ import { describe as describeStatus, buildStatus } from "../../../cli/commands/s
 import { findSecretManager } from "../../../cli/procedures/own-secret";
 import { seemsConfigured } from "../../../cli/stack/location";
 import { chooseExitCode, NoCluster } from "../../../cli/support/errors";
-import { nextRunOf } from "../../../components/etcd-cluster/config/cron";
+import { nextRunOf } from "../../../components/etcd-cluster/settings/values/cron";
 import { CHECKOUT } from "../../../tools/support/paths";
 import { cluster, member, view } from "../../support/unit/cli-view";
 

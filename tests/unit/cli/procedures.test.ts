@@ -7,10 +7,10 @@ import { CA_ROTATION, loginRotation } from "../../../cli/procedures/rotations";
 import { isAbandoned } from "../../../cli/stack/stack";
 import { storageMigration } from "../../../cli/procedures/storage-migration";
 import { tlsMigration } from "../../../cli/procedures/tls-migration";
-import { FORMAT_2_INPUTS } from "../../../components/etcd-cluster/compat/format-1";
-import { STORAGE_GUARD } from "../../../components/etcd-cluster/storage/guards";
-import { TLS_GUARD } from "../../../components/etcd-cluster/tls/guards";
-import { resolve } from "../../../components/etcd-cluster/validation/options";
+import { FORMAT_2_INPUTS } from "../../../components/etcd-cluster/resources/shared/format-1";
+import { STORAGE_GUARD } from "../../../components/etcd-cluster/update/guards/storage";
+import { TLS_GUARD } from "../../../components/etcd-cluster/update/guards/tls";
+import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
 import { cluster } from "../../support/unit/cli-view";
 
 const BASE: Settings = { tls: "generated", storageSize: "1Gi", clients: {} };

@@ -7,7 +7,7 @@ import { diffSettings, planSteps, type Procedure, type Settings } from "../../..
 import { tlsMigration } from "../../../cli/procedures/tls-migration";
 import type { EtcdClusterArgs } from "../../../components";
 import { PUBLISHED_SETTINGS } from "../../../components/etcd-cluster/names";
-import { settingsAnnotation } from "../../../components/etcd-cluster/rollout/published-settings";
+import { settingsAnnotation } from "../../../components/etcd-cluster/resources/rollout/published-settings";
 import { cluster } from "../../support/unit/cli-view";
 import { registerCluster } from "../../support/unit/component";
 import { validated } from "../../support/unit/validation";

@@ -6,17 +6,17 @@ import * as pulumi from "@pulumi/pulumi";
 import * as fc from "fast-check";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { memberAccess } from "../../../components/etcd-cluster/members/rbac";
-import { rolloutAccess } from "../../../components/etcd-cluster/rollout/rbac";
-import { caCertificate, caIssuer, memberCertificate } from "../../../components/etcd-cluster/tls/cert-manager";
-import { disruptionBudget } from "../../../components/etcd-cluster/members/disruption-budget";
-import { clusterStateConfigMap } from "../../../components/etcd-cluster/members/cluster-state";
-import { egressPolicy, networkPolicy } from "../../../components/etcd-cluster/network/policies";
-import { rolloutJob } from "../../../components/etcd-cluster/rollout/job";
-import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
-import { clientService, headlessService } from "../../../components/etcd-cluster/network/services";
-import { podTemplate, statefulSet } from "../../../components/etcd-cluster/members/stateful-set";
-import { KEYS } from "../../../components/etcd-cluster/features";
+import { memberAccess } from "../../../components/etcd-cluster/resources/members/rbac";
+import { rolloutAccess } from "../../../components/etcd-cluster/resources/rollout/rbac";
+import { caCertificate, caIssuer, memberCertificate } from "../../../components/etcd-cluster/resources/tls/cert-manager";
+import { disruptionBudget } from "../../../components/etcd-cluster/resources/members/disruption-budget";
+import { clusterStateConfigMap } from "../../../components/etcd-cluster/resources/members/cluster-state";
+import { egressPolicy, networkPolicy } from "../../../components/etcd-cluster/resources/network/policies";
+import { rolloutJob } from "../../../components/etcd-cluster/resources/rollout/job";
+import { scriptsFor } from "../../../components/etcd-cluster/resources/shared/scripts";
+import { clientService, headlessService } from "../../../components/etcd-cluster/resources/network/services";
+import { podTemplate, statefulSet } from "../../../components/etcd-cluster/resources/members/stateful-set";
+import { KEYS } from "../../../components/etcd-cluster/settings/topics";
 import { arbitraryArgs, SEED } from "../../support/unit/arbitrary-args";
 import { validated, warningsOf } from "../../support/unit/validation";
 

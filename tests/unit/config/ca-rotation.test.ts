@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 
 import * as fc from "fast-check";
 
-import { caRefusals } from "../../../components/etcd-cluster/tls/ca-rotation-guard";
+import { caRefusals } from "../../../components/etcd-cluster/update/guards/ca-rotation";
 
 /** All members run the list `before`. */
 const succeeded = (before: number[] | undefined, desired: number[] | undefined) =>

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 
 import { suggestImages } from "../../../cli/doctor/images";
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
-import { DEFAULT_IMAGES } from "../../../components/etcd-cluster/images/defaults";
+import { DEFAULT_IMAGES } from "../../../components/etcd-cluster/settings/formats/default-images";
 import { mockEngine, settled, type Answers } from "../../support/unit/mocks";
 
 const backup = {

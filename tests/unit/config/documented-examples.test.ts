@@ -6,10 +6,10 @@ import * as path from "path";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { normalized } from "../../../components/etcd-cluster/validation/normalize";
-import { EACH_SETTING, KEYS } from "../../../components/etcd-cluster/features";
-import type { Key } from "../../../components/etcd-cluster/config/setting";
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+import { normalized } from "../../../components/etcd-cluster/settings/validation/normalize";
+import { EACH_SETTING, KEYS } from "../../../components/etcd-cluster/settings/topics";
+import type { Key } from "../../../components/etcd-cluster/settings/values/setting";
+import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { clusterArgs } from "../../../stacks/config";
 import { CHECKOUT } from "../../../tools/support/paths";
 import { sourceFiles } from "../../../tools/test-runner/source-files";

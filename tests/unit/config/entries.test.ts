@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { awaitArguments } from "../../../components/etcd-cluster/validation/awaited";
+import { awaitArguments } from "../../../components/etcd-cluster/update/arguments/awaited";
 
 const findError = async (args: unknown): Promise<string> =>
     (await awaitArguments(args as EtcdClusterArgs)).problems ?? "";

@@ -5,7 +5,7 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { cleanupInstructions } from "../../../components/etcd-cluster/validation/failed-first-update";
+import { cleanupInstructions } from "../../../components/etcd-cluster/update/guards/failed-first-update";
 
 let directory: string;
 beforeEach(() => void (directory = fs.mkdtempSync(path.join(os.tmpdir(), "failed-first-update-"))));

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { PlainArgs } from "../../../components/etcd-cluster/config/setting";
-import { isValidRotation } from "../../../components/etcd-cluster/credentials/password-rotation";
-import { frozenInputs, refuseFrozenChanges, refuseProblems } from "../../../components/etcd-cluster/validation/changes";
-import { resolve } from "../../../components/etcd-cluster/validation/options";
+import type { PlainArgs } from "../../../components/etcd-cluster/settings/values/setting";
+import { isValidRotation } from "../../../components/etcd-cluster/update/guards/password-rotation";
+import { frozenInputs, refuseFrozenChanges, refuseProblems } from "../../../components/etcd-cluster/update/guards";
+import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
 import { FAILED, immutableRefusals, SUCCEEDED, verdictOn } from "../../support/unit/change-hook";
 
 /** As the engine records them, without the undefined ones. */

@@ -5,12 +5,12 @@ import * as pulumi from "@pulumi/pulumi";
 import * as fc from "fast-check";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { longestInterval } from "../../../components/etcd-cluster/config/cron";
-import { KEYS } from "../../../components/etcd-cluster/features";
-import { awaitArguments } from "../../../components/etcd-cluster/validation/awaited";
-import { frozenInputs } from "../../../components/etcd-cluster/validation/changes";
-import { normalized } from "../../../components/etcd-cluster/validation/normalize";
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+import { longestInterval } from "../../../components/etcd-cluster/settings/values/cron";
+import { KEYS } from "../../../components/etcd-cluster/settings/topics";
+import { awaitArguments } from "../../../components/etcd-cluster/update/arguments/awaited";
+import { frozenInputs } from "../../../components/etcd-cluster/update/guards";
+import { normalized } from "../../../components/etcd-cluster/settings/validation/normalize";
+import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { registeredObjects } from "../../support/registered-objects";
 import { arbitraryArgs, SEED } from "../../support/unit/arbitrary-args";
 import { CASES } from "../../support/unit/argument-cases";

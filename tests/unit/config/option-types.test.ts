@@ -4,11 +4,11 @@ import assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { input, isSet, resolved, type Options } from "../../../components/etcd-cluster/config/options";
-import { objectLabels } from "../../../components/etcd-cluster/shared/metadata";
+import { input, isSet, resolved, type Options } from "../../../components/etcd-cluster/settings/options";
+import { objectLabels } from "../../../components/etcd-cluster/resources/shared/metadata";
 import { isKnown, unknownOutput } from "../../../components/etcd-cluster/util/sdk-internals";
-import { optionsFrom } from "../../../components/etcd-cluster/validation/options";
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+import { optionsFrom } from "../../../components/etcd-cluster/settings/options/resolve";
+import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { mockEngine, valueOf } from "../../support/unit/mocks";
 
 export function misuses(options: Options): unknown[] {

@@ -3,15 +3,15 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
-import { EtcdRights } from "../../../components/etcd-cluster/clients/args";
-import { parseQuantity } from "../../../components/etcd-cluster/config/quantity";
+import { EtcdRights } from "../../../components/etcd-cluster/settings/types/clients";
+import { parseQuantity } from "../../../components/etcd-cluster/settings/values/quantity";
 import {
     isSafeVersion,
     isSupportedVersion,
     versionOfImage,
-} from "../../../components/etcd-cluster/images/supported-versions";
+} from "../../../components/etcd-cluster/settings/formats/versions";
 import { caName, clusterUrl, labelsOf, memberHost, namesOf, tlsName } from "../../../components/etcd-cluster/names";
-import { resolve } from "../../../components/etcd-cluster/validation/options";
+import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
 import { DEFAULTS } from "../../support/unit/argument-cases";
 
 describe("options", () => {

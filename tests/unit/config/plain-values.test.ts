@@ -5,7 +5,7 @@ import * as path from "path";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { PLAIN_PATHS } from "../../support/unit/outputs";
 
 interface Property {

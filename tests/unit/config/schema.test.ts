@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
-import { EACH_SETTING, KEYS } from "../../../components/etcd-cluster/features";
+import { EACH_SETTING, KEYS } from "../../../components/etcd-cluster/settings/topics";
 
 interface Property {
     description?: string;

@@ -8,8 +8,8 @@ import * as pulumi from "@pulumi/pulumi";
 import ts from "typescript";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { EACH_SETTING, KEYS, TOPICS } from "../../../components/etcd-cluster/features";
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+import { EACH_SETTING, KEYS, TOPICS } from "../../../components/etcd-cluster/settings/topics";
+import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { clusterArgs } from "../../../stacks/config";
 
 const ROOT = path.join(__dirname, "../../..");

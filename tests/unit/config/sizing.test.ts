@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { flagProblem } from "../../../components/etcd-cluster/server/flag-checks";
-import { goMemoryLimit, sizedFlags, sizingWarnings } from "../../../components/etcd-cluster/server/sizing";
+import { flagProblem } from "../../../components/etcd-cluster/settings/formats/flags";
+import { goMemoryLimit, sizedFlags, sizingWarnings } from "../../../components/etcd-cluster/settings/options/sizing";
 import { optionsOf } from "../../support/unit/options";
 
 /** Memory limit, GOMEMLIMIT, snapshot-count, catch-up entries. */

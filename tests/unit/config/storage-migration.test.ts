@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { confirmationOf } from "../../../components/etcd-cluster/storage/target";
+import { confirmationOf } from "../../../components/etcd-cluster/settings/formats/storage-target";
 import { FAILED, SUCCEEDED, verdictOn } from "../../support/unit/change-hook";
 import { validated, warningsOf } from "../../support/unit/validation";
 

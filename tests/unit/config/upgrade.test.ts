@@ -1,7 +1,7 @@
 // The guard on changes of version.
 import assert from "node:assert/strict";
 
-import { versionRefusals, type Versions } from "../../../components/etcd-cluster/images/guards";
+import { versionRefusals, type Versions } from "../../../components/etcd-cluster/update/guards/version";
 
 const from = (running: string, desired: string): Versions => ({ running, attempted: running, desired });
 /** The last `pulumi up`, to that version, failed. */

@@ -5,9 +5,9 @@ import * as pulumi from "@pulumi/pulumi";
 import * as fc from "fast-check";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { KEYS, SETTINGS } from "../../../components/etcd-cluster/features";
-import { awaitArguments } from "../../../components/etcd-cluster/validation/awaited";
-import { problemsOf, validate } from "../../../components/etcd-cluster/validation/validate";
+import { KEYS, SETTINGS } from "../../../components/etcd-cluster/settings/topics";
+import { awaitArguments } from "../../../components/etcd-cluster/update/arguments/awaited";
+import { problemsOf, validate } from "../../../components/etcd-cluster/settings/validation/validate";
 import { CASES, HOSTILE } from "../../support/unit/argument-cases";
 
 /** Valid alone, but it can push a member's host name over 253 characters. */

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { etcdContainer } from "../../../components/etcd-cluster/members/etcd-container";
-import { etcdVariables } from "../../../components/etcd-cluster/server/corruption-checks";
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+import { etcdContainer } from "../../../components/etcd-cluster/resources/members/etcd-container";
+import { etcdVariables } from "../../../components/etcd-cluster/resources/server/corruption-checks";
+import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { optionsOf } from "../../support/unit/options";
 
 const problemsWith = (etcdFlags: Record<string, string>, more: EtcdClusterArgs = {}) =>

@@ -4,10 +4,10 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdAuthTokenType, EtcdClusterArgs } from "../../../components";
-import { registerTokenType, tokenVariables } from "../../../components/etcd-cluster/credentials/login-tokens";
-import { watchHistory } from "../../../components/etcd-cluster/shared/history";
-import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
-import { frozenInputs } from "../../../components/etcd-cluster/validation/changes";
+import { registerTokenType, tokenVariables } from "../../../components/etcd-cluster/resources/credentials/login-tokens";
+import { watchHistory } from "../../../components/etcd-cluster/update/engine/history";
+import { scriptsFor } from "../../../components/etcd-cluster/resources/shared/scripts";
+import { frozenInputs } from "../../../components/etcd-cluster/update/guards";
 import { registerCluster, variablesOf } from "../../support/unit/component";
 import { mockEngine, settled, valueOf, warningsDuring } from "../../support/unit/mocks";
 import { optionsOf } from "../../support/unit/options";

@@ -3,13 +3,13 @@
 import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { clusterStateConfigMap } from "../../../components/etcd-cluster/members/cluster-state";
-import { disruptionBudget } from "../../../components/etcd-cluster/members/disruption-budget";
-import { memberAccess } from "../../../components/etcd-cluster/members/rbac";
-import { requestConfigMap } from "../../../components/etcd-cluster/members/request";
-import { egressPolicy, networkPolicy } from "../../../components/etcd-cluster/network/policies";
-import { clientService, headlessService, memberService } from "../../../components/etcd-cluster/network/services";
-import { rolloutJob } from "../../../components/etcd-cluster/rollout/job";
+import { clusterStateConfigMap } from "../../../components/etcd-cluster/resources/members/cluster-state";
+import { disruptionBudget } from "../../../components/etcd-cluster/resources/members/disruption-budget";
+import { memberAccess } from "../../../components/etcd-cluster/resources/members/rbac";
+import { requestConfigMap } from "../../../components/etcd-cluster/resources/members/request";
+import { egressPolicy, networkPolicy } from "../../../components/etcd-cluster/resources/network/policies";
+import { clientService, headlessService, memberService } from "../../../components/etcd-cluster/resources/network/services";
+import { rolloutJob } from "../../../components/etcd-cluster/resources/rollout/job";
 import { assertSelects, LABELS, podOf, statefulSetOf } from "../../support/unit/manifests";
 import { optionsOf } from "../../support/unit/options";
 

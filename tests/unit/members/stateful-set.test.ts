@@ -5,9 +5,9 @@ import * as fs from "fs";
 import * as path from "path";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { rolloutJob } from "../../../components/etcd-cluster/rollout/job";
-import { hashOf, scriptsConfigMap, scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+import { rolloutJob } from "../../../components/etcd-cluster/resources/rollout/job";
+import { hashOf, scriptsConfigMap, scriptsFor } from "../../../components/etcd-cluster/resources/shared/scripts";
+import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { assertSelects, containerOf, LABELS, podOf, statefulSetOf } from "../../support/unit/manifests";
 import { optionsOf } from "../../support/unit/options";
 

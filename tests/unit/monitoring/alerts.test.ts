@@ -7,7 +7,7 @@ import * as os from "os";
 import * as path from "path";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { prometheusRule } from "../../../components/etcd-cluster/monitoring/prometheus";
+import { prometheusRule } from "../../../components/etcd-cluster/resources/monitoring/prometheus";
 import { resolveTools } from "../../../tools/toolchain";
 import { optionsOf } from "../../support/unit/options";
 

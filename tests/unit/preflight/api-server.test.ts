@@ -1,8 +1,8 @@
 // How the component reads the API server's answers: which refusals are final, and which Jobs have no pod.
 import assert from "node:assert/strict";
 
-import { apiServerOf, tryRequest } from "../../../components/etcd-cluster/preflight/api-server";
-import { hasNoPod, refusalOf } from "../../../components/etcd-cluster/preflight/refused-job";
+import { apiServerOf, tryRequest } from "../../../components/etcd-cluster/update/api/api-server";
+import { hasNoPod, refusalOf } from "../../../components/etcd-cluster/update/preflight/refused-job";
 import { ADMISSION } from "../../support/admission-texts";
 
 describe("a Job whose pod is refused", () => {

@@ -7,8 +7,8 @@ import type { AddressInfo, Socket } from "net";
 import * as os from "os";
 import * as path from "path";
 
-import { apiServerOf, tryRequest } from "../../../components/etcd-cluster/preflight/api-server";
-import { proxyFor } from "../../../components/etcd-cluster/preflight/proxy";
+import { apiServerOf, tryRequest } from "../../../components/etcd-cluster/update/api/api-server";
+import { proxyFor } from "../../../components/etcd-cluster/update/api/proxy";
 
 const kubeconfigOf = (context: string, server: string) =>
     JSON.stringify({

@@ -8,9 +8,9 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
 import { namesOf } from "../../../components/etcd-cluster/names";
-import { apiServerOf } from "../../../components/etcd-cluster/preflight/api-server";
-import { refuseSecondOwner } from "../../../components/etcd-cluster/preflight/owner";
-import { watchJob } from "../../../components/etcd-cluster/preflight/refused-job";
+import { apiServerOf } from "../../../components/etcd-cluster/update/api/api-server";
+import { refuseSecondOwner } from "../../../components/etcd-cluster/update/preflight/owner";
+import { watchJob } from "../../../components/etcd-cluster/update/preflight/refused-job";
 import { unknownOutput } from "../../../components/etcd-cluster/util/sdk-internals";
 import { SCOPES_REFUSAL } from "../../support/admission-texts";
 import { waitFor } from "../../support/shell/wait";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { apiServerOf } from "../../../components/etcd-cluster/preflight/api-server";
-import { findKeptVolumes } from "../../../components/etcd-cluster/preflight/kept-volumes";
+import { apiServerOf } from "../../../components/etcd-cluster/update/api/api-server";
+import { findKeptVolumes } from "../../../components/etcd-cluster/update/preflight/kept-volumes";
 import { ApiServerStub, failure } from "../../support/unit/api-server";
 import { optionsOf } from "../../support/unit/options";
 

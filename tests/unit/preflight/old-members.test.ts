@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 
-import { apiServerOf } from "../../../components/etcd-cluster/preflight/api-server";
-import { refuseWhileOldMembersRemain } from "../../../components/etcd-cluster/preflight/old-members";
+import { apiServerOf } from "../../../components/etcd-cluster/update/api/api-server";
+import { refuseWhileOldMembersRemain } from "../../../components/etcd-cluster/update/preflight/old-members";
 import { ApiServerStub, failure } from "../../support/unit/api-server";
 
 describe("removing joinExisting", () => {

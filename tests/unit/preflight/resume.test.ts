@@ -4,10 +4,10 @@ import timers from "timers/promises";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { apiServerOf } from "../../../components/etcd-cluster/preflight/api-server";
-import { Journal } from "../../../components/etcd-cluster/preflight/journal";
-import { Resumption } from "../../../components/etcd-cluster/preflight/resume";
-import { isFirstUpdate } from "../../../components/etcd-cluster/shared/history";
+import { apiServerOf } from "../../../components/etcd-cluster/update/api/api-server";
+import { Journal } from "../../../components/etcd-cluster/update/resume/journal";
+import { Resumption } from "../../../components/etcd-cluster/update/resume";
+import { isFirstUpdate } from "../../../components/etcd-cluster/update/engine/history";
 import { ApiServerStub, failure } from "../../support/unit/api-server";
 import { mockEngine } from "../../support/unit/mocks";
 import { optionsOf } from "../../support/unit/options";

@@ -5,9 +5,9 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { rolloutJob } from "../../../components/etcd-cluster/rollout/job";
-import { rolloutAccess } from "../../../components/etcd-cluster/rollout/rbac";
-import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
+import { rolloutJob } from "../../../components/etcd-cluster/resources/rollout/job";
+import { rolloutAccess } from "../../../components/etcd-cluster/resources/rollout/rbac";
+import { scriptsFor } from "../../../components/etcd-cluster/resources/shared/scripts";
 import { containerOf, LABELS, podOf } from "../../support/unit/manifests";
 import { valueOf } from "../../support/unit/mocks";
 import { optionsOf } from "../../support/unit/options";

@@ -5,8 +5,8 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { targetAnnotation } from "../../../components/etcd-cluster/rollout/running-version";
-import { resolve } from "../../../components/etcd-cluster/validation/options";
+import { targetAnnotation } from "../../../components/etcd-cluster/resources/rollout/running-version";
+import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
 import { registerCluster, rolloutTrigger, variablesOf } from "../../support/unit/component";
 import { valueOf } from "../../support/unit/mocks";
 

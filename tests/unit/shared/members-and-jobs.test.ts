@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import type { V1Job } from "@kubernetes/client-node";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { raisedRequestsWarning } from "../../../components/etcd-cluster/preflight/raised-requests";
+import { raisedRequestsWarning } from "../../../components/etcd-cluster/update/preflight/raised-requests";
 import { registerCluster } from "../../support/unit/component";
 import { warningsDuring } from "../../support/unit/mocks";
 

@@ -4,7 +4,7 @@ import fs from "fs";
 import path from "path";
 import { mock } from "node:test";
 
-import { scriptsFor, type Workload } from "../../../components/etcd-cluster/shared/scripts";
+import { scriptsFor, type Workload } from "../../../components/etcd-cluster/resources/shared/scripts";
 
 const WORKLOADS: Workload[] = ["member", "rollout", "backup", "defrag"];
 

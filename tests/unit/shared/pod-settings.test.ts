@@ -12,8 +12,8 @@ import {
     RESERVED_PATHS,
     RESERVED_PORTS,
     RESERVED_VOLUMES,
-} from "../../../components/etcd-cluster/pods/reserved-names";
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+} from "../../../components/etcd-cluster/settings/checks/pod-reserved-names";
+import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { ALL_POD_SETTINGS, PLATFORM_UID } from "../../support/unit/all-pod-settings";
 import { ROLLBACK } from "../../support/unit/configurations";
 import { mockEngine, settled, type Registered } from "../../support/unit/mocks";
@@ -95,7 +95,7 @@ describe("the pod settings", () => {
     it("are valid all at once, and the test fixture has all of them", () => {
         assert.deepEqual(problemsOf(ALL_POD_SETTINGS), []);
         const settings = fs.readFileSync(
-            path.join(__dirname, "../../../components/etcd-cluster/pods/settings.ts"),
+            path.join(__dirname, "../../../components/etcd-cluster/settings/topics/pods.ts"),
             "utf8",
         );
         const keys = [...settings.matchAll(/^ {4}(\w+): \{$/gm)].map(([, key]) => key!);

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import fs from "fs";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
-import { hashOf, scriptsFor, type Workload } from "../../../components/etcd-cluster/shared/scripts";
+import { hashOf, scriptsFor, type Workload } from "../../../components/etcd-cluster/resources/shared/scripts";
 import { mockEngine, settled, type Registered } from "../../support/unit/mocks";
 
 const BACKUP = { schedule: "@daily", volume: "claim" };

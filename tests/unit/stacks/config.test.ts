@@ -6,9 +6,9 @@ import * as path from "path";
 import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 
-import { EACH_SETTING, KEYS } from "../../../components/etcd-cluster/features";
-import { resolve } from "../../../components/etcd-cluster/validation/options";
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+import { EACH_SETTING, KEYS } from "../../../components/etcd-cluster/settings/topics";
+import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
+import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { clusterArgs } from "../../../stacks/config";
 
 const ROOT = path.join(__dirname, "../../..");

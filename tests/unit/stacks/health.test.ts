@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 
 import type { V1Pod } from "@kubernetes/client-node";
 
-import { rotationRefusals } from "../../../components/etcd-cluster/credentials/password-rotation";
+import { rotationRefusals } from "../../../components/etcd-cluster/update/guards/password-rotation";
 import { healthWarning } from "../../../stacks/health";
 
 const pod = (name: string, ready: boolean, terminated?: object, deletionTimestamp?: Date) =>

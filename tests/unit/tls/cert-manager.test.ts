@@ -10,9 +10,9 @@ import {
     clientCertificate,
     memberCertificate,
     selfSignedIssuer,
-} from "../../../components/etcd-cluster/tls/cert-manager";
-import { parseIssuer } from "../../../components/etcd-cluster/tls/issuer-reference";
-import { certificateNames } from "../../../components/etcd-cluster/tls/subject-alternative-names";
+} from "../../../components/etcd-cluster/resources/tls/cert-manager";
+import { parseIssuer } from "../../../components/etcd-cluster/settings/formats/tls-issuer";
+import { certificateNames } from "../../../components/etcd-cluster/resources/tls/subject-alternative-names";
 import { valueOf } from "../../support/unit/mocks";
 import { optionsOf } from "../../support/unit/options";
 

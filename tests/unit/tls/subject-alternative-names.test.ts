@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { certificateNames } from "../../../components/etcd-cluster/tls/subject-alternative-names";
+import { certificateNames } from "../../../components/etcd-cluster/resources/tls/subject-alternative-names";
 import { optionsOf } from "../../support/unit/options";
 
 const namesOf = (args: EtcdClusterArgs = {}) =>

@@ -8,7 +8,7 @@ import type { AddressInfo } from "net";
 import * as os from "os";
 import * as path from "path";
 
-import { isSupportedVersion, versionOfImage } from "../../../components/etcd-cluster/images/supported-versions";
+import { isSupportedVersion, versionOfImage } from "../../../components/etcd-cluster/settings/formats/versions";
 import { IMAGES, otherTag } from "../../../tools/dev-cluster/kubernetes/images";
 import { identityOf, withLock } from "../../../tools/support/lock";
 import { hashOfSource } from "../../../tools/toolchain/checkout";

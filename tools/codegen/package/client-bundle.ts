@@ -4,14 +4,14 @@ import * as path from "path";
 
 import { buildSync } from "esbuild";
 
-import { USED_PARTS } from "../../../components/etcd-cluster/preflight/client-library";
+import { USED_PARTS } from "../../../components/etcd-cluster/update/api/client-library";
 import { CHECKOUT } from "../../support/paths";
 
 const LOADER = 'exports.loadClientLibrary = async () => require("./client-bundle.js");\n';
 
 /** `output` holds the compiled package. */
 export function bundleClientLibrary(output: string): void {
-    const directory = path.join(output, "components/etcd-cluster/preflight");
+    const directory = path.join(output, "components/etcd-cluster/update/api");
     const { metafile } = buildSync({
         stdin: { contents: `export { ${USED_PARTS.join()} } from "@kubernetes/client-node";`, resolveDir: CHECKOUT },
         absWorkingDir: CHECKOUT,

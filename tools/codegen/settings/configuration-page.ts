@@ -1,8 +1,8 @@
 /** Generates docs/configuration.md from the settings table. */
 import * as path from "path";
 
-import { TOPICS } from "../../../components/etcd-cluster/features";
-import { IN_PLACE, NO_RESTART, RESTARTS, type AnySetting } from "../../../components/etcd-cluster/config/setting";
+import { TOPICS } from "../../../components/etcd-cluster/settings/topics";
+import { IN_PLACE, NO_RESTART, RESTARTS, type AnySetting } from "../../../components/etcd-cluster/settings/values/setting";
 import { fieldTable } from "./field-table";
 
 const INTRODUCTION = `# Configuration

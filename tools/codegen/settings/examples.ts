@@ -1,4 +1,4 @@
-import type { AnySetting } from "../../../components/etcd-cluster/config/setting";
+import type { AnySetting } from "../../../components/etcd-cluster/settings/values/setting";
 
 /** Examples contain no single quotes, so nothing needs escaping. */
 const quote = (word: string) => (/^[\w./%-]+$/.test(word) ? word : `'${word}'`);

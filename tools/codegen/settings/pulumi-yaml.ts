@@ -2,8 +2,8 @@
 import * as prettier from "prettier";
 import { parseDocument } from "yaml";
 
-import { EACH_SETTING } from "../../../components/etcd-cluster/features";
-import type { AnySetting } from "../../../components/etcd-cluster/config/setting";
+import { EACH_SETTING } from "../../../components/etcd-cluster/settings/topics";
+import type { AnySetting } from "../../../components/etcd-cluster/settings/values/setting";
 import { exampleCommands } from "./examples";
 
 /**

@@ -1,7 +1,7 @@
 /** TLS is turned on and off, and its source changed, under load. */
 import assert from "node:assert/strict";
 
-import { resolve } from "../../../../components/etcd-cluster/validation/options";
+import { resolve } from "../../../../components/etcd-cluster/settings/options/resolve";
 import { servedTo } from "../../../support/certificates";
 import { membersSentASnapshot } from "../../../support/e2e/busy-client";
 import { seed } from "../../../support/e2e/data";

@@ -1,6 +1,6 @@
 // Valid values, invalid values and the default for each argument of EtcdCluster. An argument without an entry is a type error.
 import type { EtcdClusterArgs } from "../../../../components";
-import type { EtcdOptions } from "../../../../components/etcd-cluster/config/options";
+import type { EtcdOptions } from "../../../../components/etcd-cluster/settings/options";
 import { ACCESS } from "./access";
 import type { Cases } from "./cases";
 import { MEMBERS } from "./members";

@@ -1,9 +1,0 @@
-/** Spellings of the maps that several settings take. */
-import { isLabelValue } from "../checks";
-import { mapOf } from "./respell";
-import { exactText } from "./scalars";
-
-export const labels = mapOf(() => ({ check: isLabelValue }));
-
-/** Text in which every character counts. */
-export const annotations = mapOf(() => ({ check: (value) => typeof value === "string", onlySpelling: exactText }));

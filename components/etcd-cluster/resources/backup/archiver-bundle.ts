@@ -1,0 +1,46 @@
+/** Packs archiver/ into one file, and ships it like the scripts: in an immutable ConfigMap that is named after its content. */
+import * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
+import type * as esbuild from "esbuild";
+import { createRequire } from "module";
+import * as path from "path";
+
+import type { Options } from "../../settings/options";
+import { scriptsName } from "../../names";
+import type { Context } from "../shared/context";
+import { hashOf, scriptsConfigMap, scriptsVolume, type Scripts } from "../shared/scripts";
+
+export const PROGRAM_MOUNT = { name: "archiver", mountPath: "/archiver", readOnly: true };
+
+let files: Scripts | undefined;
+
+/** esbuild is loaded only by stacks that use the archive. Without comments, the result holds no path of this machine. */
+export function bundle(): Scripts {
+    files ??= {
+        "main.js": (createRequire(__filename)("esbuild") as typeof esbuild).buildSync({
+            entryPoints: [path.join(__dirname, "../../../../archiver/main")],
+            // A Pulumi package has its dependencies in components/, where archiver/ would not look for them.
+            nodePaths: createRequire(__filename).resolve.paths("protobufjs")!,
+            bundle: true,
+            platform: "node",
+            target: "node20",
+            minify: true,
+            keepNames: true,
+            lineLimit: 160,
+            tsconfigRaw: "{}",
+            write: false,
+        }).outputFiles[0]!.text,
+    };
+    return files;
+}
+
+export function registerProgram({ name, options, parent }: Context): pulumi.Resource {
+    return new k8s.core.v1.ConfigMap(scriptsName(name, hashOf(bundle())), scriptsConfigMap(options, bundle()), {
+        parent,
+    });
+}
+
+export const programVolume = (options: Options): k8s.types.input.core.v1.Volume => ({
+    ...scriptsVolume(options, bundle()),
+    name: PROGRAM_MOUNT.name,
+});

@@ -1,0 +1,54 @@
+/** The containers that the archiver and a restore from the archive share. Both run archiver/, and only the courier has the store's credentials. */
+import type * as k8s from "@pulumi/kubernetes";
+
+import { initContainers, scriptCommand } from "../pods/pod";
+import type { Variables } from "../pods/variables";
+import { etcdImageContainer, storeContainer, type RestoringOptions } from "./store-pod";
+import { PROGRAM_MOUNT } from "./archiver-bundle";
+
+type Container = k8s.types.input.core.v1.Container;
+
+const PROGRAM_SCRIPT = "backup/archiver.sh";
+const CA_DIRECTORY = "/toolbox/certificates";
+
+/** An init container that copies from its image into the toolbox, so that the program can use that in the Node.js image. */
+const copying = (options: RestoringOptions, name: string, image: Container["image"], commands: string): Container => ({
+    ...initContainers(options)[0],
+    name,
+    image,
+    command: ["/toolbox/sh", "-ec", `PATH=/toolbox:$PATH; ${commands}`],
+});
+
+const copyTools = (tools: string): string =>
+    `for tool in ${tools}; do [ -e /toolbox/$tool ] || cp "\`which $tool\`" /toolbox/; done`;
+
+/** rclone keeps the CAs that its own image trusts. These are the places in Alpine, Debian, Red Hat and SUSE. */
+const COPY_CAS = `mkdir -p ${CA_DIRECTORY}; cat /etc/ssl/certs/*.crt /etc/ssl/certs/*.pem /etc/pki/tls/certs/*.crt /etc/ssl/*.pem >${CA_DIRECTORY}/all.crt 2>/dev/null || true`;
+
+export const programTools = (options: RestoringOptions): Container[] => [
+    copying(options, "etcd-tools", options.images.etcd, copyTools("etcd etcdctl etcdutl")),
+    copying(options, "store-tools", options.images.rclone, `${copyTools("rclone")}; ${COPY_CAS}`),
+];
+
+export const courier = (options: RestoringOptions, env: Variables): Container =>
+    running(
+        options,
+        "courier",
+        storeContainer(options, PROGRAM_SCRIPT, "courier", [
+            ...env,
+            { name: "SSL_CERT_DIR", value: `${CA_DIRECTORY}:/etc/ssl/certs` },
+        ]),
+    );
+
+/** It runs temporary etcds, so it has as much memory as a member. */
+export const programContainer = (options: RestoringOptions, name: string, command: string, env: Variables): Container =>
+    running(options, command, etcdImageContainer(options, PROGRAM_SCRIPT, name, env));
+
+function running(options: RestoringOptions, command: string, container: Container): Container {
+    return {
+        ...container,
+        image: options.images.node,
+        command: [...scriptCommand(PROGRAM_SCRIPT), command],
+        volumeMounts: [...(container.volumeMounts as k8s.types.input.core.v1.VolumeMount[]), PROGRAM_MOUNT],
+    };
+}

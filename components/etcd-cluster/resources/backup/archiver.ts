@@ -1,0 +1,120 @@
+/** The Deployment that archives every write. It has the backup pods' labels and account, so the same policies and identity apply. */
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+
+import {
+    backupAccount,
+    RESTORING_KEYS,
+    storePod,
+    withBackup,
+    withWorkSpace,
+    type RestoringOptions,
+} from "./store-pod";
+import { input, isSet, type Options } from "../../settings/options";
+import { millisecondsIn } from "../../settings/values/durations";
+import { ARCHIVER_CONTAINER, archiverLabelsOf, labelsOf, METRICS_PORT, namesOf } from "../../names";
+import { scriptEnvironment } from "../pods/pod";
+import { variables } from "../pods/variables";
+import { TOKEN_MOUNT, tokenVolume } from "../pods/volumes";
+import type { Context, Stage } from "../shared/context";
+import { FORCED, metadata, NOT_AWAITED } from "../shared/metadata";
+import { ingressRule, namespacePeers } from "../shared/network-policy";
+import { programVolume } from "./archiver-bundle";
+import { courier, programContainer, programTools } from "./archiver-containers";
+
+/** Beside a backup's work space: the verified copy, and the segments that wait during an outage of the store. */
+const extraMebibytes = ({ quotaBackendBytes }: RestoringOptions): number =>
+    Math.ceil(quotaBackendBytes / 2 ** 20) + 1280;
+
+/** Asks the clouds' webhooks not to give the store's identity to the container that has the root password. */
+const WITHOUT_IDENTITY = {
+    "eks.amazonaws.com/skip-containers": ARCHIVER_CONTAINER,
+    "azure.workload.identity/skip-containers": ARCHIVER_CONTAINER,
+};
+
+/** It does not wait for the members, because `etcd-cluster` reads the archive through this pod when they are lost. */
+export function registerArchiver(
+    { name, options, parent }: Context,
+    token: pulumi.Input<string>,
+    dependsOn: Stage,
+): pulumi.Resource {
+    if (isSet(options, "monitoringNamespace")) {
+        new k8s.networking.v1.NetworkPolicy(`${name}-archiver`, archiverPolicy(options), { parent });
+    }
+    return new k8s.apps.v1.Deployment(`${name}-archiver`, archiver(options, token), { parent, dependsOn });
+}
+
+function archiver(options: Options, token: pulumi.Input<string>): k8s.apps.v1.DeploymentArgs {
+    const labels = archiverLabelsOf(options.name);
+    return {
+        metadata: {
+            ...metadata(options, namesOf(options.name).archiver, labels, "archiver"),
+            annotations: { ...NOT_AWAITED, ...FORCED },
+        },
+        spec: {
+            replicas: 1,
+            // The old pod continues until the new one has caught up.
+            strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
+            selector: { matchLabels: labels },
+            template: withBackup(options, RESTORING_KEYS, (plain) => archiverPod(plain, token)),
+        },
+    };
+}
+
+function archiverPod(options: RestoringOptions, token: pulumi.Input<string>): k8s.types.input.core.v1.PodTemplateSpec {
+    const { backup, name } = options;
+    const env = scriptEnvironment(options, token);
+    const seconds = (duration: string) => String(millisecondsIn(duration) / 1000);
+    const program = programContainer(options, ARCHIVER_CONTAINER, "record", [
+        ...env,
+        ...variables({
+            WINDOW_SECONDS: seconds(backup.recoveryWindow!),
+            VERIFY_SECONDS: seconds(backup.verifyInterval),
+            RETENTION: backup.retention,
+            STACK: `${pulumi.getProject()}/${pulumi.getStack()}`,
+        }),
+    ]);
+    const store = courier(options, [...env, { name: "BASE_RESULTS", value: namesOf(name).backup }]);
+    const probe = (path: string) => ({ httpGet: { path, port: METRICS_PORT }, timeoutSeconds: 10 });
+    const pod = {
+        serviceAccountName: backupAccount(options),
+        // Only the courier gets a token, to record each base like any backup.
+        automountServiceAccountToken: false,
+        restartPolicy: "Always",
+        affinity: awayFromMembers(name),
+        initContainers: programTools(options),
+        containers: [
+            {
+                ...withWorkSpace(options, program, extraMebibytes(options)),
+                ports: [{ name: "metrics", containerPort: METRICS_PORT }],
+                readinessProbe: probe("/ready"),
+                livenessProbe: { ...probe("/status"), failureThreshold: 12 },
+            },
+            { ...store, volumeMounts: [...(store.volumeMounts as k8s.types.input.core.v1.VolumeMount[]), TOKEN_MOUNT] },
+        ],
+        volumes: [programVolume(options), tokenVolume()],
+    };
+    const { metadata: own, spec } = storePod(options, "archiver", pod) as {
+        metadata: { annotations: object };
+        spec: k8s.types.input.core.v1.PodSpec;
+    };
+    return { metadata: { ...own, annotations: { ...WITHOUT_IDENTITY, ...own.annotations } }, spec };
+}
+
+/** A verification takes a whole CPU, and a node that is lost should not take both a member and the buffered writes. */
+function awayFromMembers(name: string): k8s.types.input.core.v1.Affinity {
+    const podAffinityTerm = { labelSelector: { matchLabels: labelsOf(name) }, topologyKey: "kubernetes.io/hostname" };
+    return { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] } };
+}
+
+/** Admits only the monitoring namespace. */
+function archiverPolicy(options: Options): k8s.networking.v1.NetworkPolicyArgs {
+    return {
+        metadata: metadata(options, namesOf(options.name).archiver),
+        spec: {
+            podSelector: { matchLabels: archiverLabelsOf(options.name) },
+            policyTypes: ["Ingress"],
+            ingress: [ingressRule(namespacePeers([input(options, "monitoringNamespace")!]), METRICS_PORT)],
+        },
+    };
+}

@@ -1,0 +1,28 @@
+/** With `egress: restricted`, lets the backup pods reach the agent on their node that hands out cloud credentials. */
+import type * as k8s from "@pulumi/kubernetes";
+
+import type { Options } from "../../settings/options";
+import { backupLabelsOf, namesOf } from "../../names";
+import { metadata } from "../shared/metadata";
+import { addressPeers, portsOf } from "../shared/network-policy";
+
+const EKS_POD_IDENTITY = [{ to: addressPeers(["169.254.170.23/32", "fd00:ec2::23/128"]), ports: portsOf("TCP", [80]) }];
+
+/** The first address is for Dataplane V2. On other clouds it holds the node's credentials, so only Google's store opens it. */
+const GKE_METADATA_SERVER = [
+    { to: addressPeers(["169.254.169.254/32"]), ports: portsOf("TCP", [80, 8080]) },
+    { to: addressPeers(["169.254.169.252/32"]), ports: portsOf("TCP", [987, 988]) },
+];
+
+/** Undefined if none is needed. Azure's workload identity uses no agent. */
+export function identityPolicy(options: Options): k8s.networking.v1.NetworkPolicyArgs | undefined {
+    const { store, hasIdentity } = options.layout.backup!;
+    const egress = store === "gcs" ? GKE_METADATA_SERVER : store === "s3" ? EKS_POD_IDENTITY : undefined;
+    if (options.egress !== "restricted" || !hasIdentity || !egress) {
+        return undefined;
+    }
+    return {
+        metadata: metadata(options, namesOf(options.name).backupIdentity),
+        spec: { podSelector: { matchLabels: backupLabelsOf(options.name) }, policyTypes: ["Egress"], egress },
+    };
+}

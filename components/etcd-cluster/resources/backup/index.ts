@@ -1,0 +1,173 @@
+/** Registers scheduled backups, the check of their store, the backup before a change, and the restore Job. */
+import * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
+
+import { isSet, type Options } from "../../settings/options";
+import { requestedBackup, requestedPoint } from "../../settings/formats/recovery-points";
+import { allOf, type After, type Context, type Stage } from "../shared/context";
+import { WRITTEN_BY_PODS } from "../shared/metadata";
+import { registerAccess } from "../shared/rbac";
+import { registerScripts } from "../shared/scripts";
+import { registerArchiver } from "./archiver";
+import { registerProgram } from "./archiver-bundle";
+import { storeCheckJob } from "./check";
+import { backupCronJob } from "./cron-job";
+import { backupGate, beforeChangeJob } from "./gate";
+import { identityPolicy } from "./identity-policy";
+import { backupListJob } from "./list";
+import { backupMetrics, backupMetricsPolicy } from "./metrics";
+import { backupAccess, restoreAccess } from "./rbac";
+import { restoreJob, safetyBackupJob } from "./restore";
+import { backupResults } from "./results";
+import { leavesWorkingStore } from "../../update/preflight/store-change";
+import { mayOwnVolume } from "./store-pod";
+import { registerRestoreTemplates } from "./templates";
+import { backupVolumeJob } from "./volume-job";
+
+/** The `backups` output, for people to read. Inside that location, each cluster has a directory named after its ID. */
+export function backupLocation({ name, backup }: Options<"backup">): string | undefined {
+    if (!backup) {
+        return undefined;
+    }
+    const { volume, s3, azure, gcs } = backup;
+    const directory = (...parts: (string | undefined)[]) => [...parts, name].filter((part) => part).join("/");
+    const at = (endpoint?: string) => (endpoint ? ` at ${endpoint}` : "");
+    if (s3) {
+        return `s3://${directory(s3.bucket, s3.prefix)}${at(s3.endpoint)}`;
+    }
+    if (gcs) {
+        return `gs://${directory(gcs.bucket, gcs.prefix)}${at(gcs.endpoint)}`;
+    }
+    return azure
+        ? `azure://${directory(azure.account, azure.container, azure.prefix)}${at(azure.endpoint)}`
+        : `PersistentVolumeClaim ${volume}, folder ${name}`;
+}
+
+/** `later` is available once the component has been constructed. */
+export function registerBackups(
+    context: Context,
+    token: pulumi.Output<string>,
+    after: After<"prepared">,
+    later: () => After<"rolledOut">,
+): After<"backupPrepared" | "storeChecked" | "backedUp"> {
+    const { name, options, parent } = context;
+    if (!options.layout.backup) {
+        return { backupPrepared: [], storeChecked: [], backedUp: [] };
+    }
+    const backupPrepared = [
+        registerScripts(context, "backup"),
+        ...registerAccess(`${name}-backup`, backupAccess(options), parent),
+        new k8s.core.v1.ConfigMap(`${name}-backup`, backupResults(options), { parent, ...WRITTEN_BY_PODS }),
+    ];
+    if (options.layout.backup.isContinuous || requestedPoint(options.recoverSnapshot) !== undefined) {
+        backupPrepared.push(registerProgram(context));
+    }
+    const identity = identityPolicy(options);
+    if (identity) {
+        backupPrepared.push(new k8s.networking.v1.NetworkPolicy(`${name}-backup-identity`, identity, { parent }));
+    }
+    if (mayOwnVolume(options)) {
+        backupPrepared.push(
+            registerJob(context, "backup-volume", backupVolumeJob(options, token), [...backupPrepared]),
+        );
+    }
+    const dependsOn = allOf({ ...after, backupPrepared });
+    const { storeChecked, moved } = registerStoreUsers(context, token, dependsOn, later);
+    new k8s.apps.v1.Deployment(`${name}-backup-metrics`, backupMetrics(options, token), { parent, dependsOn });
+    if (isSet(options, "monitoringNamespace")) {
+        new k8s.networking.v1.NetworkPolicy(`${name}-backup-metrics`, backupMetricsPolicy(options), { parent });
+    }
+    if (options.layout.backup.beforeChange === "off") {
+        return { backupPrepared, storeChecked, backedUp: moved };
+    }
+    const backup = registerJob(context, "before-change", beforeChangeJob(options, token), dependsOn);
+    return {
+        backupPrepared,
+        storeChecked,
+        backedUp: [registerJob(context, "backup-gate", backupGate(options, token), [...dependsOn, ...moved, backup])],
+    };
+}
+
+/**
+ * Registers the check of the store, the archiver, and the templates for listing and restoring. A cluster without a quorum needs
+ * those, so they never wait for the rollout.
+ *
+ * The check normally follows the rollout, so that a store that is down cannot hold up the members. But an update that leaves a working
+ * store checks the new one first. The members then wait for `moved`, because a failure of theirs would end the update before that.
+ */
+function registerStoreUsers(
+    context: Context,
+    token: pulumi.Output<string>,
+    prepared: Stage,
+    later: () => After<"rolledOut">,
+): { storeChecked: Stage; moved: Stage } {
+    const { name, options, parent } = context;
+    const { check, isContinuous } = options.layout.backup!;
+    const isMoving = check === "off" ? Promise.resolve(false) : leavesWorkingStore(context);
+    // A stage has a fixed length, so its entries otherwise name a resource that everything waits for anyway.
+    const ifMoving = (stage: pulumi.Resource[]): Stage =>
+        stage.map((resource) => isMoving.then((moving) => (moving ? resource : (prepared[0] as pulumi.Resource))));
+    const checkAfter = isMoving.then((moving) => [...prepared, ...(moving ? [] : allOf(later()))]);
+    const storeChecked =
+        check === "off"
+            ? []
+            : [
+                  new k8s.batch.v1.Job(`${name}-backup-check`, storeCheckJob(options, token), {
+                      parent,
+                      dependsOn: checkAfter,
+                  }),
+              ];
+    const dependsOn = [...prepared, ...ifMoving(storeChecked)];
+    const users = [
+        registerJob(context, "backup-list", backupListJob(options, token), dependsOn),
+        ...registerRestoreTemplates(context, token, dependsOn),
+        ...(isContinuous ? [registerArchiver(context, token, dependsOn)] : []),
+    ];
+    return { storeChecked, moved: ifMoving(users) };
+}
+
+/** The CronJob keeps its old settings until the new etcd image and the new store have both worked. */
+export function registerBackupSchedule(
+    { name, options, parent }: Context,
+    token: pulumi.Output<string>,
+    after: After<"rolledOut" | "backupPrepared" | "storeChecked">,
+): void {
+    if (options.layout.backup) {
+        new k8s.batch.v1.CronJob(`${name}-backup`, backupCronJob(options, token), { parent, dependsOn: allOf(after) });
+    }
+}
+
+/** Registers the restore Job while `recoverSnapshot` names a backup. Without it, the rollout would find nothing to recover from. */
+export function registerRestore(
+    context: Context,
+    token: pulumi.Output<string>,
+    request: pulumi.Output<string> | undefined,
+    after: After<"applied" | "backupPrepared">,
+): Stage {
+    const { name, options, parent } = context;
+    const { layout, recoverFrom, recoverSnapshot } = options;
+    const point = requestedPoint(recoverSnapshot);
+    const backupName = point ?? requestedBackup(recoverSnapshot);
+    if (!layout.backup || recoverFrom === undefined || !request || backupName === undefined) {
+        return [];
+    }
+    const own = registerAccess(`${name}-restore`, restoreAccess(options, recoverFrom), parent);
+    if (isSet(options, "confirmRollback")) {
+        own.push(registerJob(context, "safety-backup", safetyBackupJob(options, token), allOf(after)));
+    }
+    return [
+        registerJob(
+            context,
+            "restore",
+            restoreJob(options, token, { backupName, request, replays: point !== undefined }),
+            [...allOf(after), ...own],
+        ),
+    ];
+}
+
+const registerJob = (
+    { name, parent }: Context,
+    role: string,
+    job: k8s.batch.v1.JobArgs,
+    dependsOn: Stage,
+): pulumi.Resource => new k8s.batch.v1.Job(`${name}-${role}`, job, { parent, dependsOn });

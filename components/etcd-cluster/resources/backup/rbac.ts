@@ -1,0 +1,93 @@
+import { input, isSet, type Options } from "../../settings/options";
+import { namesOf, PVC_TEMPLATE } from "../../names";
+import { unforcedMetadata } from "../shared/metadata";
+import {
+    access,
+    accessFor,
+    allPodNames,
+    allPvcNames,
+    desiredStateRules,
+    EVENT_RULE,
+    REVISION_RULE,
+    rule,
+    type Access,
+    type Rules,
+} from "../shared/rbac";
+import { backupAccount, mayOwnVolume, withBackup } from "./store-pod";
+
+const patching = (jobs: string[]): Rules => (jobs.length === 0 ? [] : [rule("jobs.batch", ["get", "patch"], jobs)]);
+
+/**
+ * Backup pods read the StatefulSet, which their events refer to, and write their results to one ConfigMap. They
+ * may also patch the Jobs that they resume. A patch cannot change what a Job's pods run.
+ */
+export function backupAccess(options: Options): Access {
+    const { statefulSet, backup, beforeChange, backupVolume } = namesOf(options.name);
+    const rules = [
+        rule("statefulsets.apps", ["get"], [statefulSet]),
+        rule("configmaps", ["get", "patch"], [backup]),
+        EVENT_RULE,
+        ...patching([
+            ...(options.layout.backup?.beforeChange === "off" ? [] : [beforeChange]),
+            ...(mayOwnVolume(options) ? [backupVolume] : []),
+        ]),
+    ];
+    const { account, role, binding } = access(options, backup, rules);
+    const annotations = options.layout.backup?.hasAccountAnnotations
+        ? withBackup(options, [], (plain) => plain.backup.serviceAccountAnnotations!)
+        : undefined;
+    const supplied = options.layout.backup?.hasOwnAccount ? [withBackup(options, [], backupAccount)] : [];
+    // The gate keeps the program's own account, so a supplied one that is missing cannot hold up the members.
+    const subjects = [backup, ...supplied].map((name) => ({
+        kind: "ServiceAccount",
+        name,
+        namespace: input(options, "namespace"),
+    }));
+    const own = annotations ? { ...account, metadata: { ...unforcedMetadata(options, backup), annotations } } : account;
+    return { account: own, role, binding: { ...binding, subjects } };
+}
+
+/**
+ * The restore Job reads the same objects as the rollout, so that it can report why the target member is not running.
+ * For that one member it may also exec into the pod to copy the snapshot, resize the PVC, and delete an outdated pod.
+ * It may end its own Job. For a confirmed rollback it may also resume the safety backup and tell the
+ * members to stop. The Role exists only while a restore is requested.
+ */
+export function restoreAccess(options: Options, recoverFrom: number): Access {
+    const { restore, safetyBackup } = namesOf(options.name);
+    const rules = restoreRules(
+        options,
+        [recoverFrom],
+        restore,
+        isSet(options, "confirmRollback") ? safetyBackup : undefined,
+    );
+    return options.layout.backup?.hasIdentity
+        ? accessFor(withBackup(options, [], backupAccount), options, restore, rules)
+        : access(options, restore, rules);
+}
+
+/** `safetyJob` is set if the restore may be a rollback. */
+export function restoreRules(options: Options, ordinals: number[], job: string, safetyJob?: string): Rules {
+    const { statefulSet, clusterState, backup } = namesOf(options.name);
+    const target = ordinals.map((ordinal) => `${statefulSet}-${ordinal}`);
+    return [
+        ...desiredStateRules(options),
+        REVISION_RULE,
+        rule("configmaps", ["get"], [clusterState]),
+        rule("pods", ["get"], allPodNames(options)),
+        rule("persistentvolumeclaims", ["get"], allPvcNames(options)),
+        EVENT_RULE,
+        // kubectl exec tries GET first and falls back to POST.
+        rule("pods/exec", ["get", "create"], target),
+        rule("pods", ["delete"], target),
+        rule(
+            "persistentvolumeclaims",
+            ["patch"],
+            target.map((pod) => `${PVC_TEMPLATE}-${pod}`),
+        ),
+        ...patching([job]),
+        ...(safetyJob === undefined
+            ? []
+            : [rule("configmaps", ["get", "patch"], [clusterState, backup]), ...patching([safetyJob])]),
+    ];
+}

@@ -1,0 +1,150 @@
+/** The pods that use the backup store, and their containers. Only the containers that run rclone mount the credentials. */
+import type * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+
+import { resolved, type OptionKey, type Options, type OptionsIn } from "../../settings/options";
+import { namesOf } from "../../names";
+import { JOB_KEYS, jobPod, scriptContainer, volumesOf, type JobPod, type JobRole } from "../pods/job-pod";
+import { withDefaultResources, type Resources } from "../../settings/formats/resources";
+import type { Variables } from "../pods/variables";
+import { rootLoginMounts, scriptMounts, SECRET_MODE } from "../pods/volumes";
+import { goMemoryLimit } from "../../settings/options/sizing";
+import type { Backup } from "../../settings/formats/backup";
+import { hasIdentity, storeEnvironment, storeSecret, VOLUME_DIR } from "./store";
+
+type Container = k8s.types.input.core.v1.Container;
+type Mount = k8s.types.input.core.v1.VolumeMount;
+type Volume = k8s.types.input.core.v1.Volume;
+
+/** Scratch space in which one container leaves files for the next. */
+export const WORK: Mount = { name: "work", mountPath: "/work" };
+const CREDENTIALS: Mount = { name: "store", mountPath: "/secrets/store", readOnly: true };
+const KEYS: Mount = { name: "backup-key", mountPath: "/secrets/backup-key", readOnly: true };
+const VOLUME: Mount = { name: "backup", mountPath: VOLUME_DIR };
+
+const REQUESTS = { cpu: "50m", memory: "128Mi" };
+/** Beside two copies of the database: a temporary etcd's WAL files, and the tools. */
+const EXTRA_WORK_MIB = 256;
+
+/** A pod that restores a snapshot has the image and memory of a member. */
+export const RESTORING_KEYS = [...JOB_KEYS, "resources", "quotaBackendBytes"] as const;
+
+type WithBackup<Keys extends readonly OptionKey[]> = OptionsIn<Keys> & { backup: Backup };
+export type StoreOptions = WithBackup<typeof JOB_KEYS>;
+export type RestoringOptions = WithBackup<typeof RESTORING_KEYS>;
+
+/** `resolved`, for the objects that exist only if `backup` is set. */
+export const withBackup = <K extends OptionKey, T>(
+    options: Options,
+    keys: readonly K[],
+    build: (options: WithBackup<NoInfer<K>[]>) => T,
+): T | pulumi.Output<T> => resolved(options, [...keys, "backup"], (plain) => build(plain as WithBackup<K[]>));
+
+export const backupAccount = ({ name, backup }: Options<"backup">): string =>
+    backup?.serviceAccountName ?? namesOf(name).backup;
+
+/** Whether the program can hand an empty `backup.volume` to the pods' group. A platform that assigns groups does so itself. */
+export const mayOwnVolume = ({ layout, podSecurity: mode }: Options): boolean =>
+    layout.backup?.store === "volume" && mode === "fixed";
+
+/** Names the Job that does so (volume-job.ts). */
+export const volumeJobVariables = (options: Options): Variables =>
+    mayOwnVolume(options) ? [{ name: "VOLUME_JOB", value: namesOf(options.name).backupVolume }] : [];
+
+export const backupVolume = (claimName: string): { mount: Mount; volume: Volume } => ({
+    mount: VOLUME,
+    volume: { name: VOLUME.name, persistentVolumeClaim: { claimName } },
+});
+
+/** The store's mounts, each with its volume. A missing Secret is reported by the scripts, instead of blocking the pod. */
+function storeVolumes(backup: Backup): { mount: Mount; volume: Volume }[] {
+    const secret = (mount: Mount, secretName: string | undefined) =>
+        secretName === undefined
+            ? []
+            : [
+                  {
+                      mount,
+                      volume: { name: mount.name, secret: { secretName, defaultMode: SECRET_MODE, optional: true } },
+                  },
+              ];
+    return [
+        { mount: WORK, volume: { name: WORK.name, emptyDir: {} } },
+        ...secret(CREDENTIALS, storeSecret(backup)),
+        ...secret(KEYS, backup.encryptionKeySecret),
+        ...(backup.volume === undefined ? [] : [backupVolume(backup.volume)]),
+    ];
+}
+
+/** A container that runs `script` in the rclone image. */
+export function storeContainer(options: StoreOptions, script: string, name: string, env: Variables): Container {
+    const { backup } = options;
+    return scriptContainer(options, script, {
+        name,
+        image: options.images.rclone,
+        env: [...env, ...storeEnvironment(backup), ...volumeJobVariables(options)],
+        resources: withDefaultResources({ requests: REQUESTS, limits: { memory: "1Gi" } }, options.helperResources),
+        volumeMounts: [...scriptMounts, ...storeVolumes(backup).map(({ mount }) => mount)],
+    });
+}
+
+/** A container that runs `script` in the etcd image, with the root password and as much memory as a member. */
+export function etcdImageContainer(options: RestoringOptions, script: string, name: string, env: Variables): Container {
+    // A LimitRange may cap the ratio of limit to request. With a member's default request, it admits both or neither.
+    const defaults = withDefaultResources(
+        { requests: { ...REQUESTS, memory: "256Mi" } },
+        { limits: options.resources.limits },
+    );
+    return scriptContainer(options, script, {
+        name,
+        image: options.images.etcd,
+        env: [...env, { name: "GOMEMLIMIT", value: goMemoryLimit(options) }],
+        resources: withDefaultResources(defaults, { requests: options.helperResources?.requests }),
+        volumeMounts: [...rootLoginMounts(options), WORK],
+    });
+}
+
+/** Lets `container` request the ephemeral storage for the pod's work directory. */
+export function withWorkSpace(options: RestoringOptions, container: Container, moreMebibytes = 0): Container {
+    const needed = `${Math.ceil((2 * options.quotaBackendBytes) / 2 ** 20) + EXTRA_WORK_MIB + moreMebibytes}Mi`;
+    const size = String(options.backup.ephemeralStorage ?? needed);
+    if (size === "0") {
+        return container;
+    }
+    const current = container.resources as Required<Resources>;
+    const requests = { ...current.requests, "ephemeral-storage": size };
+    // The limit of any container also limits the pod's emptyDirs, so a lower limit is raised to the request.
+    const helperLimit = options.helperResources?.limits?.["ephemeral-storage"];
+    const limits = { ...(helperLimit && { "ephemeral-storage": helperLimit }), ...current.limits };
+    return { ...container, resources: withDefaultResources({ limits }, { requests }) };
+}
+
+/**
+ * A Job's pod with the store's volumes. It has the backup labels, so one NetworkPolicy lets all such pods reach the store.
+ * `fsGroup` would change the group of every file on `backup.volume`, so only volume-job.ts sets it. Without that
+ * group, the Secrets' files must be readable by every user of the pod.
+ */
+export function storePod(options: StoreOptions, role: JobRole, pod: JobPod): k8s.types.input.core.v1.PodTemplateSpec {
+    const { backup } = options;
+    const labels: Record<string, string> =
+        backup.azure && hasIdentity(backup) ? { "azure.workload.identity/use": "true" } : {};
+    const volumes = [...volumesOf(options, role, pod), ...storeVolumes(backup).map(({ volume }) => volume)];
+    if (!mayOwnVolume(options)) {
+        return jobPod(options, role, { ...pod, volumes }, labels);
+    }
+    const readable = (volume: Volume): Volume =>
+        volume.secret ? { ...volume, secret: { ...volume.secret, defaultMode: 0o444 } } : volume;
+    return withoutFsGroup(jobPod(options, role, { ...pod, volumes: volumes.map(readable) }, labels));
+}
+
+/** An `fsGroup` from `pod.securityContext` becomes a supplemental group, so the pod can still use a volume of that group. */
+function withoutFsGroup(template: k8s.types.input.core.v1.PodTemplateSpec): k8s.types.input.core.v1.PodTemplateSpec {
+    const spec = template.spec as k8s.types.input.core.v1.PodSpec;
+    const context = spec.securityContext as k8s.types.input.core.v1.PodSecurityContext;
+    const { fsGroup, ...securityContext } = context;
+    delete securityContext.fsGroupChangePolicy;
+    if (fsGroup !== securityContext.runAsGroup) {
+        const groups = pulumi.output({ others: securityContext.supplementalGroups, group: fsGroup });
+        securityContext.supplementalGroups = groups.apply(({ others = [], group }) => [...others, group!]);
+    }
+    return { ...template, spec: { ...spec, securityContext } };
+}

@@ -1,0 +1,53 @@
+/**
+ * The request ConfigMap, which Pulumi writes and the pods only read. It holds the bootstrap size and permit, the
+ * etcd minor version, and any request to recover or to accept rolled-back or kept volumes. The pods treat a missing or forbidden
+ * ConfigMap as no request. The values are annotations, because the provider replaces a ConfigMap whose data changes.
+ */
+import type * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
+
+import { input, resolved, type Options } from "../../settings/options";
+import { namesOf, RECORDED_STATE, RECOVER_FROM } from "../../names";
+import { FORCED, metadata } from "../shared/metadata";
+import type { Permit } from "./bootstrap-permit";
+
+/** The scripts in scripts/lib/ read these annotations by name. */
+export const ACCEPT_VOLUMES = "etcd-cluster/accept-volumes";
+export const KEPT_VOLUMES = "etcd-cluster/kept-volumes";
+const BOOTSTRAP_SIZE = "etcd-cluster/size-at-formation";
+const BOOTSTRAP_PERMIT = "etcd-cluster/bootstrap-in";
+export const ETCD_MINOR = "etcd-cluster/etcd-minor";
+
+export function requestConfigMap(
+    options: Options,
+    request?: pulumi.Output<string>,
+    permit?: Permit,
+): k8s.core.v1.ConfigMapArgs {
+    const acceptVolumes = input(options, "acceptVolumes");
+    const keptVolumes = input(options, "confirmKeptVolumes");
+    return {
+        metadata: {
+            ...metadata(options, namesOf(options.name).recoveryRequest),
+            annotations: {
+                ...FORCED,
+                [BOOTSTRAP_SIZE]: resolved(options, ["initialClusterSize"], ({ initialClusterSize }) =>
+                    String(initialClusterSize),
+                ),
+                ...(permit && {
+                    [BOOTSTRAP_PERMIT]: permit.permitted as pulumi.Output<string>,
+                    // No pod reads this one. A change reruns the rollout, which reports a bootstrap that is not permitted.
+                    [RECORDED_STATE]: permit.current as pulumi.Output<string>,
+                }),
+                // Members that run a newer minor version downgrade their data to this one.
+                [ETCD_MINOR]: resolved(options, ["version"], ({ version }) => version.split(".").slice(0, 2).join(".")),
+                // No pod reads this one; see storageCheckJob.
+                ...(options.confirmStorageMigration && {
+                    "etcd-cluster/storage-migration": options.confirmStorageMigration,
+                }),
+                ...(request && { [RECOVER_FROM]: request }),
+                ...(acceptVolumes !== undefined && { [ACCEPT_VOLUMES]: acceptVolumes }),
+                ...(keptVolumes !== undefined && { [KEPT_VOLUMES]: keptVolumes }),
+            },
+        },
+    };
+}

@@ -1,0 +1,94 @@
+/** The Jobs and CronJobs around the pods of job-pod.ts. */
+import type * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
+
+import type { Options } from "../../settings/options";
+import { FORCED, metadata, NOT_AWAITED, type Metadata } from "../shared/metadata";
+import { JOB_ROLES, type JobRole } from "./job-pod";
+
+type Template = pulumi.Input<k8s.types.input.core.v1.PodTemplateSpec>;
+type Annotations = Record<string, pulumi.Input<string>>;
+
+/** A backstop for a pod that never starts. The scripts give up sooner if they see no progress. */
+const DEADLINE_SECONDS = 1800;
+
+/** By default, a scheduled run that is later than this is skipped. The next one does the same work. */
+const STARTING_DEADLINE_SECONDS = 600;
+
+/** The next `pulumi up` could not resume a Job that has failed. Whoever waits for it decides when to give up. */
+const ENDLESS_RETRIES = 1000;
+
+const metadataOf = (options: Options, role: JobRole, name: string): Metadata =>
+    metadata(options, name, JOB_ROLES[role].labels(options.name), role);
+
+interface Waiting {
+    /** Only this ends a long wait: the provider's own timeout starts again whenever its cache resyncs. */
+    deadlineSeconds?: number;
+    annotations?: Annotations;
+}
+
+/** A Job that `pulumi up` waits for, and fails with. Its progress is shown through events (scripts/job/event.sh). */
+export function awaitedJob(
+    options: Options,
+    role: JobRole,
+    name: string,
+    template: Template,
+    waiting: Waiting = {},
+): k8s.batch.v1.JobArgs {
+    const { deadlineSeconds = DEADLINE_SECONDS, annotations } = waiting;
+    return {
+        metadata: {
+            ...metadataOf(options, role, name),
+            // The next `pulumi up` reruns a failed Job.
+            annotations: {
+                "pulumi.com/replaceUnready": "true",
+                "pulumi.com/timeoutSeconds": String(deadlineSeconds),
+                // While the provider waits for a deletion, it shows the Job's old warnings. Only two restores must never overlap.
+                ...(role !== "restore" && { "pulumi.com/deletionPropagationPolicy": "background" }),
+                ...annotations,
+            },
+        },
+        spec: {
+            // The scripts retry by themselves, so a second pod would fail in the same way. Exceeding the backoff limit is also
+            // the only failure that Pulumi notices immediately.
+            backoffLimit: 0,
+            // An evicted pod does not count as a failure.
+            podFailurePolicy: {
+                rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] }],
+            },
+            activeDeadlineSeconds: deadlineSeconds,
+            template,
+        },
+    };
+}
+
+/** A Job that Pulumi does not wait for. A suspended one runs once a pod has resumed it. */
+export function backgroundJob(
+    options: Options,
+    role: JobRole,
+    name: string,
+    template: Template,
+    state?: "suspended",
+): k8s.batch.v1.JobArgs {
+    // That pod writes `suspend` too.
+    const annotations = { ...NOT_AWAITED, ...(state && FORCED) };
+    return {
+        metadata: { ...metadataOf(options, role, name), annotations },
+        spec: { ...(state && { suspend: true }), backoffLimit: ENDLESS_RETRIES, template },
+    };
+}
+
+export function cronJob(
+    options: Options,
+    role: JobRole,
+    name: string,
+    schedule: Omit<k8s.types.input.batch.v1.CronJobSpec, "jobTemplate">,
+    job: k8s.types.input.batch.v1.JobSpec,
+): k8s.batch.v1.CronJobArgs {
+    const own = metadataOf(options, role, name);
+    const jobTemplate = { metadata: { labels: own.labels }, spec: job };
+    return {
+        metadata: { ...own, annotations: FORCED },
+        spec: { startingDeadlineSeconds: STARTING_DEADLINE_SECONDS, ...schedule, jobTemplate },
+    };
+}

@@ -1,0 +1,146 @@
+/**
+ * Applies the user's pod settings. Every pod template passes through here. The settings for all pods come first, then the
+ * `pod` overrides, then those for members or for Jobs only. Selector labels and the fields that the scripts rely on cannot be
+ * overridden.
+ */
+import type * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
+
+import type { Options, OptionsIn } from "../../settings/options";
+import { labelsOf } from "../../names";
+import { labelled } from "../shared/metadata";
+import { affinityOfJobs } from "./job-affinity";
+import { merged } from "./merge";
+import { meshOptOut } from "../../settings/checks/meshes";
+import { RESERVED_CONTAINERS, RESERVED_INIT_CONTAINERS } from "../../settings/checks/pod-reserved-names";
+
+type Template = k8s.types.input.core.v1.PodTemplateSpec;
+type Spec = k8s.types.input.core.v1.PodSpec;
+
+/** A pod template before the user's settings are applied. Only its leaf values can be Outputs. */
+export interface BaseTemplate {
+    metadata: { labels: Record<string, string>; annotations?: Record<string, pulumi.Input<string>> };
+    spec: Omit<Spec, "containers" | "volumes"> & {
+        containers: k8s.types.input.core.v1.Container[];
+        volumes: k8s.types.input.core.v1.Volume[];
+    };
+}
+
+type Named = { name: string };
+
+const POD_KEYS = [
+    ...(["commonLabels", "podLabels", "podAnnotations", "pod"] as const),
+    ...(["imagePullSecrets", "tolerations", "nodeSelector", "priorityClassName"] as const),
+    ...(["imagePullPolicy", "toolboxImage", "helperResources"] as const),
+];
+type PodOptions = OptionsIn<typeof POD_KEYS>;
+
+export const MEMBER_POD_KEYS = [
+    ...POD_KEYS,
+    "memberLabels",
+    "memberAnnotations",
+    "memberAffinity",
+    "topologySpread",
+] as const;
+
+export const JOB_POD_KEYS = [...POD_KEYS, "jobLabels", "jobAnnotations", "jobAffinity"] as const;
+export type JobPodOptions = OptionsIn<typeof JOB_POD_KEYS>;
+
+export function memberTemplate(options: OptionsIn<typeof MEMBER_POD_KEYS>, { metadata, spec }: BaseTemplate): Template {
+    const { memberLabels: labels, memberAnnotations: annotations, memberAffinity: affinity, pod } = options;
+    const spread = { ...spec, ...(options.topologySpread !== "none" && zoneSpread(options)) };
+    return withPodSettings(options, "etcd", { metadata, spec: spread }, { labels, annotations, affinity, pod });
+}
+
+/** Only members get sidecars, which would keep a Job from finishing, and only members need a longer grace period. */
+export function jobTemplate(options: JobPodOptions, component: string, template: BaseTemplate): Template {
+    const { jobLabels: labels, jobAnnotations: annotations } = options;
+    const pod = {
+        ...options.pod,
+        terminationGracePeriodSeconds: undefined,
+        containers: options.pod.containers?.filter(({ name }) => RESERVED_CONTAINERS.includes(name)),
+        affinity: affinityOfJobs(options),
+    };
+    return withPodSettings(options, component, template, { labels, annotations, affinity: {}, pod });
+}
+
+/** The user's settings for one kind of pod. */
+interface OwnSettings {
+    labels: Record<string, string>;
+    annotations: Record<string, string>;
+    affinity: object;
+    pod: { containers?: Named[]; initContainers?: Named[] };
+}
+
+/** `component` is the value of the `app.kubernetes.io/component` label. */
+function withPodSettings(
+    options: PodOptions,
+    component: string,
+    { metadata, spec }: BaseTemplate,
+    own: OwnSettings,
+): Template {
+    const overrides = [
+        applicableTo(spec, own.pod),
+        Object.keys(own.affinity).length === 0 ? {} : { affinity: own.affinity },
+    ];
+    const labels = labelled(options, { ...options.podLabels, ...own.labels }, component);
+    const annotations = { ...options.podAnnotations, ...own.annotations };
+    const optOut = meshOptOut({ ...labels, ...annotations });
+    return {
+        metadata: {
+            labels: {
+                "app.kubernetes.io/version": options.images.version,
+                ...optOut.labels,
+                ...labels,
+                ...metadata.labels,
+            },
+            annotations: {
+                ...autoscalerAnnotations(spec),
+                ...optOut.annotations,
+                ...annotations,
+                ...metadata.annotations,
+            },
+        },
+        spec: overrides.reduce(merged, withScheduling(options, spec) as never) as unknown as Spec,
+    };
+}
+
+/** Adds the scheduling settings and image pull secrets. */
+function withScheduling(options: PodOptions, spec: Spec): Spec {
+    const { imagePullSecrets, tolerations, nodeSelector, priorityClassName } = options;
+    return {
+        ...spec,
+        ...(imagePullSecrets.length > 0 && { imagePullSecrets: imagePullSecrets.map((name) => ({ name })) }),
+        ...(tolerations.length > 0 && { tolerations }),
+        ...(Object.keys(nodeSelector).length > 0 && { nodeSelector }),
+        ...(priorityClassName !== undefined && { priorityClassName }),
+    };
+}
+
+/**
+ * Spreads the members over zones. If the nodes have no zone label, "soft" has no effect and "hard" leaves the pods
+ * Pending.
+ */
+function zoneSpread({ name, topologySpread }: Options<"topologySpread">): Pick<Spec, "topologySpreadConstraints"> {
+    const whenUnsatisfiable = topologySpread === "hard" ? "DoNotSchedule" : "ScheduleAnyway";
+    const labelSelector = { matchLabels: labelsOf(name) };
+    const topologyKey = "topology.kubernetes.io/zone";
+    return { topologySpreadConstraints: [{ maxSkew: 1, topologyKey, whenUnsatisfiable, labelSelector }] };
+}
+
+/** An override of a built-in container applies only to the pods that have it. */
+function applicableTo(spec: BaseTemplate["spec"], pod: OwnSettings["pod"]): Record<string, unknown> {
+    const applicable = (list: Named[] | undefined, existing: unknown, builtIn: string[]) =>
+        list?.filter(({ name }) => !builtIn.includes(name) || (existing as Named[]).some((each) => each.name === name));
+    return {
+        ...pod,
+        containers: applicable(pod.containers, spec.containers, RESERVED_CONTAINERS),
+        initContainers: applicable(pod.initContainers, spec.initContainers, RESERVED_INIT_CONTAINERS),
+    };
+}
+
+/** Marks the emptyDir volumes as disposable. Otherwise the cluster autoscaler would never remove the node. */
+function autoscalerAnnotations({ volumes }: BaseTemplate["spec"]): Record<string, string> {
+    const names = volumes.filter(({ emptyDir }) => emptyDir !== undefined).map(({ name }) => name as string);
+    return { "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes": names.join() };
+}

@@ -1,0 +1,23 @@
+import type * as pulumi from "@pulumi/pulumi";
+import * as random from "@pulumi/random";
+
+import type { Context } from "../shared/context";
+import { isInStore } from "../../settings/formats/recovery-points";
+
+/**
+ * The recovery request, "ORDINAL NONCE" or "ORDINAL NONCE FILE", while `recoverFrom` is set. The nonce lasts as long as
+ * the setting: repeating `pulumi up` requests nothing new, but unsetting it and setting it again does. For a backup,
+ * FILE is the unique name under which the restore Job (backup/restore.ts) copies the snapshot to the volume.
+ */
+export function registerRecoveryRequest({ name, options, parent }: Context): pulumi.Output<string> | undefined {
+    const { recoverFrom, recoverSnapshot } = options;
+    if (recoverFrom === undefined) {
+        return undefined;
+    }
+    const keepers = { recoverFrom: String(recoverFrom), ...(recoverSnapshot && { recoverSnapshot }) };
+    const { result } = new random.RandomString(`${name}-recovery`, { length: 8, special: false, keepers }, { parent });
+    return result.apply((nonce) => {
+        const file = isInStore(recoverSnapshot) ? `backup-${nonce}.db` : recoverSnapshot;
+        return [recoverFrom, nonce, file].filter((part) => part !== undefined).join(" ");
+    });
+}

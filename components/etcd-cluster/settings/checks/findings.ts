@@ -1,0 +1,53 @@
+/** A feature's checks of settings that are each valid alone: conflicts are errors, and warnings are about the probably unintended. */
+import type { EtcdClusterArgs } from "../types";
+import type { EtcdOptions, OptionKey, Options } from "../options";
+import type { Problem } from "../values/problem";
+import type { Key, PlainArgs } from "../values/setting";
+
+type Found<T> = T | undefined | false | (T | undefined | false)[];
+
+/** A text says what is wrong with the first of the check's keys, and what to do. */
+export type Findings = Found<Problem | string>;
+
+/** `args` shows whether the user set an argument, and how it was written. */
+type Find<K extends Key, Result> = (options: Options<K & OptionKey>, args: Pick<PlainArgs, K>) => Result;
+
+export interface FeatureCheck {
+    kind: "conflict" | "presence" | "warning";
+    keys: readonly Key[];
+    find: (options: EtcdOptions, args: PlainArgs) => Findings;
+}
+
+/** It runs once all of its keys are valid and resolved. */
+export const conflict = <K extends Key>(keys: readonly K[], find: Find<NoInfer<K>, Findings>): FeatureCheck => ({
+    kind: "conflict",
+    keys,
+    find,
+});
+
+/** A conflict that depends only on which keys are set, so that it is found even if their values are unknown. */
+export const presenceConflict = <K extends Key>(
+    keys: readonly K[],
+    find: (options: Options, args: Pick<EtcdClusterArgs, NoInfer<K>>) => Findings,
+): FeatureCheck => ({ kind: "presence", keys, find });
+
+/** The default settings must cause none. */
+export const warning = <K extends OptionKey>(
+    keys: readonly K[],
+    find: Find<NoInfer<K>, Found<string>>,
+): FeatureCheck => ({ kind: "warning", keys, find });
+
+export const findingsOf = ({ find }: FeatureCheck, options: EtcdOptions, args: PlainArgs): (Problem | string)[] =>
+    [find(options, args)].flat().filter((found) => found !== undefined && found !== false);
+
+/** Refuses the labels that selectors depend on. */
+export function reservedLabels(key: Key, labels: Record<string, string>): Findings {
+    const fix = "Remove it: the program or Kubernetes uses this label in selectors.";
+    return Object.entries(labels)
+        .filter(([name]) =>
+            /^(app|k8s-app|pod-template-hash|controller-revision-hash|controller-uid|job-name)$|^(apps|batch|statefulset)\.kubernetes\.io\//.test(
+                name,
+            ),
+        )
+        .map(([name, value]) => ({ key: `${key}.${name}`, value, fix }));
+}

@@ -1,0 +1,44 @@
+import { conflict, warning, type FeatureCheck } from "./findings";
+import { isSafeVersion, isSupportedVersion, SUPPORTED_VERSIONS, versionOfImage } from "../formats/versions";
+
+export const IMAGE_CHECKS: FeatureCheck[] = [
+    // Either the image's tag or `version` must give a supported version. If both give one, they must agree.
+    conflict(["image", "version"], (_, { image, version }) => {
+        const tagged = image && versionOfImage(image);
+        if (version) {
+            return (
+                !!tagged &&
+                tagged !== version.replace(/^v/, "") &&
+                `Its tag does not match version (${version}). Change one of them.`
+            );
+        }
+        return (
+            image !== undefined &&
+            !(tagged && isSupportedVersion(tagged)) &&
+            `Its tag names no supported etcd version. Change the tag, or set version. Supported: ${SUPPORTED_VERSIONS}.`
+        );
+    }),
+    // Only the desired version is checked, so that a cluster can upgrade from a vulnerable one.
+    conflict(["version", "image", "allowVulnerableVersion"], ({ version, allowVulnerableVersion }, args) => {
+        const key = args.version === undefined ? "image" : "version";
+        const fix = `That version has known vulnerabilities. Use ${SUPPORTED_VERSIONS}. See SECURITY.md, 'etcd versions with known vulnerabilities'.`;
+        return (
+            !allowVulnerableVersion &&
+            isSupportedVersion(version) &&
+            !isSafeVersion(version) && { key, value: args[key], fix }
+        );
+    }),
+    warning(
+        ["version"],
+        ({ version }) =>
+            !isSafeVersion(version) &&
+            `version is ${version}, which has known vulnerabilities: a user who can read one key can watch all later keys (CVE-2026-73499), and connections to a TLS port can exhaust memory (CVE-2026-73500). Upgrade one minor version at a time, then unset allowVulnerableVersion.`,
+    ),
+    // A tag without a version may point to that release.
+    warning(
+        ["toolboxImage"],
+        ({ toolboxImage }) =>
+            /(^|\/)busybox(:(1\.38(\.0)?|1|latest|stable|unstable|musl|uclibc)(-[a-z]+)?)?$/.test(toolboxImage) &&
+            `toolboxImage is ${toolboxImage}, which is or may be busybox 1.38.0. The shell of that release hangs after a signal, so each member takes 180 s to stop. No data is lost. Use the tag 1.37.0-musl.`,
+    ),
+];

@@ -1,0 +1,162 @@
+/** Validation and defaults for the fields of `clients`. */
+import type { EtcdClusterArgs } from "../types";
+import { areDistinct, isDnsLabel, isInteger, isListOf, isOneOf, isRecord, isText } from "../values/checks";
+import { fieldProblems, type Fields } from "../values/fields";
+import type { Problem } from "../values/problem";
+import { BOOLEAN, objectSetting, type PlainArgs } from "../values/setting";
+import { fieldsOf, mapOf } from "../values/respell";
+import { exactText } from "../values/scalar-spelling";
+import { isUnresolved } from "../../util/unresolved";
+import { EtcdClientLogin, EtcdRights, type EtcdClient, type EtcdClientAccess } from "../types/clients";
+
+/**
+ * A permission on one key, or on the range from `key` up to but excluding `end`. As in etcd, a zero byte in both means all keys.
+ */
+export interface Grant {
+    rights: EtcdRights;
+    key: string;
+    end?: string;
+}
+
+/**
+ * An entry of `clients` with its defaults applied. Its JSON is hashed into a Secret name, so property names and order must not
+ * change.
+ */
+export interface Client {
+    name: string;
+    login: EtcdClientLogin;
+    namespace?: string;
+    generations: number[];
+    /** Full access, including user management. */
+    admin: boolean;
+    grants: Grant[];
+}
+
+const ALL_KEYS = "\0";
+const SHAPE = "an object per client name, with access, admin, login, namespace or generations";
+const MAX_GRANTS = 50;
+
+export function withClientDefaults(clients: PlainArgs["clients"] = {}): Client[] {
+    return Object.entries(clients).map(([name, { login, namespace, generations = [1], admin, access = [] }]) => ({
+        name,
+        login: login ?? EtcdClientLogin.Password,
+        ...(namespace !== undefined && { namespace }),
+        generations,
+        admin: admin === true,
+        grants: mergeGrants(
+            access.map(({ rights = EtcdRights.ReadWrite, prefix, key = "", rangeEnd }) => ({
+                rights,
+                ...(prefix === undefined
+                    ? { key, ...(rangeEnd !== undefined && { end: rangeEnd }) }
+                    : { key: prefix || ALL_KEYS, end: prefixEnd(prefix) }),
+            })),
+        ),
+    }));
+}
+
+/** A client without its permissions, which may be Outputs. */
+export type ClientLayout = Pick<Client, "name" | "login" | "generations"> & Pick<EtcdClient, "namespace">;
+
+export const clientsLayout = ({ clients = {} }: EtcdClusterArgs): ClientLayout[] =>
+    Object.entries(clients).map(([name, { login = EtcdClientLogin.Password, namespace, generations = [1] }]) => ({
+        name,
+        login,
+        namespace,
+        generations,
+    }));
+
+/** etcd stores one permission per range, so a read grant and a write grant on the same range become one readwrite grant. */
+function mergeGrants(grants: Grant[]): Grant[] {
+    const ranges = new Map<string, Grant>();
+    for (const grant of grants) {
+        const range = JSON.stringify([grant.key, grant.end]);
+        const { rights = grant.rights } = ranges.get(range) ?? {};
+        ranges.set(range, rights === grant.rights ? grant : { ...grant, rights: EtcdRights.ReadWrite });
+    }
+    return [...ranges.values()];
+}
+
+/** The first key that sorts after every key with this prefix. */
+function prefixEnd(prefix: string): string {
+    return prefix === ""
+        ? ALL_KEYS
+        : prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
+}
+
+const isGenerations = isListOf(isInteger(1, 999_999), 2, (items) => items.length > 0 && areDistinct(items));
+
+const KEY = "1 to 512 printable ASCII characters without spaces";
+const isKey = isText(/^[!-~]+$/, 512);
+
+const GRANT: Fields<EtcdClientAccess> = {
+    prefix: { check: isText(/^[!-~]*$/, 512), onlySpelling: exactText, allowed: `${KEY}, or empty for all keys` },
+    key: { check: isKey, onlySpelling: exactText, allowed: KEY },
+    rangeEnd: { check: isKey, onlySpelling: exactText, allowed: KEY },
+    rights: { check: isOneOf(Object.values(EtcdRights)), allowed: "read, write or readwrite" },
+};
+
+const FIELDS: Fields<EtcdClient> = {
+    access: {
+        check: isListOf(isRecord, MAX_GRANTS),
+        spelling: fieldsOf(GRANT),
+        allowed: `a list of up to ${MAX_GRANTS} prefixes or keys`,
+    },
+    admin: BOOLEAN,
+    login: { check: isOneOf(Object.values(EtcdClientLogin)), allowed: "password, certificate or gateway" },
+    namespace: { check: isDnsLabel, allowed: "the name of a namespace" },
+    generations: { check: isGenerations, allowed: "a list of one or two different integers from 1 to 999999" },
+};
+
+export const CLIENTS_SETTING = objectSetting(
+    "clients",
+    SHAPE,
+    mapOf(() => ({ check: isRecord, spelling: fieldsOf(FIELDS) })),
+    clientProblems,
+);
+
+function clientProblems(value: Record<string, unknown>): Problem[] {
+    return Object.entries(value).flatMap(([name, client]) => {
+        const key = `clients.${name}`;
+        if (name === "root" || !isText(/^[a-z]([-a-z0-9]*[a-z0-9])?$/, 40)(name)) {
+            return [
+                {
+                    key,
+                    value: name,
+                    allowed: "a name other than root, of up to 40 characters of a-z 0-9 -, starting with a letter",
+                },
+            ];
+        }
+        return isRecord(client) ? problemsOf(key, client) : [{ key, value: client, allowed: SHAPE }];
+    });
+}
+
+function problemsOf(key: string, client: Record<string, unknown>): Problem[] {
+    const found = fieldProblems(key, client, FIELDS);
+    const access = isListOf(isRecord, MAX_GRANTS)(client.access) ? (client.access as Record<string, unknown>[]) : [];
+    const grants = access.flatMap((grant, n) => {
+        const where = `${key}.access[${n}]`;
+        if (isUnresolved(grant)) {
+            return [];
+        }
+        const [byPrefix, byKey] = [grant.prefix !== undefined, grant.key !== undefined];
+        return [
+            ...fieldProblems(where, grant, GRANT),
+            ...(byPrefix === byKey ? [{ key: where, value: grant, fix: "Set exactly one of prefix and key." }] : []),
+            ...(grant.rangeEnd !== undefined && !(String(grant.rangeEnd) > String(grant.key ?? "\x7f"))
+                ? [
+                      {
+                          key: `${where}.rangeEnd`,
+                          value: grant.rangeEnd,
+                          fix: "Set key too, and make rangeEnd sort after it.",
+                      },
+                  ]
+                : []),
+        ];
+    });
+    const isAdmin = client.admin === true;
+    const noPermissions =
+        client.access === undefined && !isAdmin
+            ? [{ key, value: client, fix: "The client has no permissions. Set access or admin." }]
+            : [];
+    return [...found, ...grants, ...noPermissions];
+}

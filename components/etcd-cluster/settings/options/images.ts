@@ -1,0 +1,32 @@
+/** Chooses each image: the user's, or else the stack's default. */
+import type * as pulumi from "@pulumi/pulumi";
+
+import type { EtcdClusterArgs } from "../types";
+import type { Images } from ".";
+import type { Context } from "../../resources/shared/context";
+import { remember } from "../../resources/shared/remember";
+import { derive, known } from "../../util/unresolved";
+import { DEFAULT_IMAGES, ETCD_REPOSITORY, FORMAT_5_IMAGES, type DefaultImages } from "../formats/default-images";
+import { mirrored, selectVersion } from "../topics/images";
+
+export function selectImages(args: EtcdClusterArgs, defaults: pulumi.Input<DefaultImages> = DEFAULT_IMAGES): Images {
+    const byDefault = (key: keyof DefaultImages): pulumi.Input<string> => derive(defaults, (plain) => plain[key]);
+    const version = selectVersion(args, byDefault("version"));
+    const etcd = derive(version, (plain) => `${ETCD_REPOSITORY}:v${plain}`);
+    // If one field of `backup` is an Output, the validation has turned the whole object into one.
+    const fromBackup = (field: "image" | "nodeImage", fallback: pulumi.Input<string>): pulumi.Input<string> =>
+        derive({ backup: args.backup, fallback }, (plain) => plain.backup?.[field] ?? plain.fallback);
+    return {
+        version,
+        etcd: args.image ?? mirrored(args, etcd),
+        kubectl: args.kubectlImage ?? mirrored(args, byDefault("kubectl")),
+        rclone: fromBackup("image", mirrored(args, byDefault("rclone"))),
+        node: fromBackup("nodeImage", mirrored(args, byDefault("node"))),
+    };
+}
+
+/** The Stash's value is unknown only if this run does not create it. */
+export async function registerDefaultImages(context: Context): Promise<DefaultImages> {
+    const first = context.isFirst.then((isFirst) => (isFirst ? DEFAULT_IMAGES : FORMAT_5_IMAGES));
+    return (await known<DefaultImages>(remember(context, "default-images", first))) ?? first;
+}

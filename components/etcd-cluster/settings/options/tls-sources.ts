@@ -1,0 +1,25 @@
+/** Where certificates come from. During `tlsMigration` there are two sources: the members present one and also accept the other. */
+import type { Options } from ".";
+
+/** The CA list of a cluster whose CA was never rotated. */
+export const FIRST_CA = [1];
+
+type TlsSettings = Pick<Options, "tls" | "tlsCaGenerations" | "tlsMigration">;
+
+/** The settings as each source sees them. The members present the certificate of the first. */
+export function tlsSourcesOf<T extends TlsSettings>(target: T): [active: T, other?: T] {
+    if (target.tlsMigration === undefined) {
+        return [target];
+    }
+    const { stage, from, secret, issuer, generation = FIRST_CA[0]! } = target.tlsMigration;
+    const previous = { ...target, tls: from, tlsSecret: secret, tlsIssuer: issuer, tlsCaGenerations: [generation] };
+    return stage === "prepare" ? [previous, target] : [target, previous];
+}
+
+/** The sources that have a certificate, the active one first. With `mode`, only those of that kind. */
+export const certificateSources = <T extends TlsSettings>(settings: T, mode?: Options["tls"]): T[] =>
+    (tlsSourcesOf(settings) as T[]).filter(({ tls }) => tls !== "off" && tls === (mode ?? tls));
+
+/** The scheme of the URLs that the members advertise. */
+export const schemeOf = ({ tls, tlsMigration }: TlsSettings): "http" | "https" =>
+    tls === "off" || (tlsMigration?.from === "off" && tlsMigration.stage === "prepare") ? "http" : "https";

@@ -1,0 +1,31 @@
+/** Migration from a running cluster. */
+import { isHost, isListOf, type Check } from "../values/checks";
+import { BOOLEAN, RESTARTS, type Settings } from "../values/setting";
+import { address } from "../values/scalar-spelling";
+
+/** The URL of a member without TLS. */
+const isPlainUrl: Check = (value) => {
+    const [, host, port] = (typeof value === "string" && /^http:\/\/([^/]+):([1-9]\d{0,4})$/.exec(value)) || [];
+    return isHost(host) && Number(port) < 65_536;
+};
+
+export const ADOPTION = {
+    adopt: {
+        ...BOOLEAN,
+        default: false,
+        description:
+            "[Adopt a running StatefulSet](docs/migration.md#adopt-the-statefulset) of the same name, with its data. Auth stays unchanged until you unset this",
+        change: `${RESTARTS}; unsetting it enables auth`,
+    },
+    joinExisting: {
+        kind: "texts",
+        check: isListOf(isPlainUrl, 9),
+        spelling: address,
+        allowed: "a list of at most 9 member URLs such as http://etcd-0.etcd-headless.old.svc.cluster.local:2379",
+        defaultText: "none",
+        fallback: [],
+        description:
+            "Client URLs of a running etcd cluster to [join instead of bootstrapping](docs/migration.md#migrate-without-downtime). Auth stays unchanged until you unset this",
+        change: `${RESTARTS}; while it is set, the peer port is open to everyone and \`pulumi destroy\` is refused`,
+    },
+} satisfies Partial<Settings>;

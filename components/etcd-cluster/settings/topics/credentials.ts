@@ -1,0 +1,104 @@
+/** Authentication, the root password, login tokens and the cluster token. */
+import { isInteger, isObjectName, isOneOf, isText, secondsIn } from "../values/checks";
+import { BOOLEAN, REFUSED, RESTARTS, type Settings } from "../values/setting";
+import { duration } from "../values/durations";
+import { PASSWORD_KEY } from "../../names";
+import { EtcdAuthTokenType } from "../types/credentials";
+
+/** etcd's limit. An existing password may be longer, because older versions ignored the excess. */
+const PASSWORDS = "8 to 72 printable ASCII characters";
+
+/** Holds the old password during a rotation. */
+export const PREVIOUS_KEY = "previous";
+
+export const DEFAULT_TOKEN_TTL: Record<EtcdAuthTokenType, string> = { simple: "24h", jwt: "10m" };
+
+/** Shell metacharacters are safe here because the password is passed in a file. */
+const isPassword = isText(/^[\x20-\x7e]{8,72}$/);
+
+/** A key of a Secret. */
+const isSecretKey = isText(/^(?!\.\.|\.$)[-._a-zA-Z0-9]+$/, 253);
+
+export const CREDENTIALS = {
+    auth: {
+        ...BOOLEAN,
+        default: true,
+        description: "Whether clients must log in",
+        change: RESTARTS,
+    },
+    authTokenType: {
+        kind: "text",
+        check: isOneOf(Object.values(EtcdAuthTokenType)),
+        allowed: "simple or jwt",
+        defaultText: "`simple`, or `jwt` with `joinExisting`; a stack that is older than this setting keeps `jwt`",
+        description: "The kind of login token: `simple` or `jwt`",
+        change: `${RESTARTS}, and [needs care](docs/clients.md#change-the-token-type)`,
+    },
+    authTokenTtl: {
+        kind: "text",
+        check: (value) => secondsIn(value) >= secondsIn("10s") && secondsIn(value) <= secondsIn("365d"),
+        spelling: duration,
+        allowed: "a whole number of seconds, minutes, hours or days from 10s to 365d, such as 24h",
+        defaultText: `\`${DEFAULT_TOKEN_TTL.simple}\` for simple tokens, \`${DEFAULT_TOKEN_TTL.jwt}\` for JWTs`,
+        description: "How long a login token is valid: a simple token after its last use, and a JWT after the login",
+        change: RESTARTS,
+    },
+    rootPassword: {
+        kind: "text",
+        check: isPassword,
+        allowed: PASSWORDS,
+        secret: true,
+        defaultText: "generated",
+        description: `Root password, ${PASSWORDS}. Set it with \`--secret\``,
+        change: "is refused without `previousRootPassword`, unless it is the current password; with it, the password is rotated without a restart",
+        refusal:
+            "etcd would keep the old password while the Secret holds the new one. To rotate it, set previousRootPassword to the current password (pulumi stack output rootPassword --show-secrets). To use the PVCs of a destroyed stack, revert it and run pulumi up, which prints the step",
+    },
+    previousRootPassword: {
+        kind: "text",
+        check: isText(/^[\x20-\x7e]{8,128}$/),
+        allowed: "8 to 128 printable ASCII characters",
+        secret: true,
+        defaultText: "none",
+        description:
+            "The current password (the output `rootPassword`), during a rotation. The new password must not contain spaces. Set it with `--secret`, and unset it after `pulumi up` succeeds",
+        change: "lets the members replace this password with `rootPassword` or the generated one",
+    },
+    rootPasswordSecret: {
+        kind: "text",
+        check: isObjectName,
+        allowed: "the name of a Secret",
+        defaultText: "none",
+        description: "An existing Secret with the root password, instead of `rootPassword`",
+        change: `${RESTARTS}, and must keep the password`,
+    },
+    rootPasswordSecretKey: {
+        kind: "text",
+        check: (value) => isSecretKey(value) && value !== PREVIOUS_KEY,
+        allowed: `a key of a Secret other than ${PREVIOUS_KEY}, made of A-Z a-z 0-9 . _ -`,
+        default: PASSWORD_KEY,
+        description: "The key that holds the password in `rootPasswordSecret`",
+        change: RESTARTS,
+    },
+    initialClusterToken: {
+        kind: "text",
+        check: isText(/^[A-Za-z0-9._-]{1,64}$/),
+        verbatim: true,
+        allowed: "1 to 64 characters of A-Z a-z 0-9 . _ -",
+        defaultText: "generated",
+        description: "Identifies the cluster's data; 1 to 64 characters of A-Z a-z 0-9 . _ -",
+        change: REFUSED,
+        refusal:
+            "it identifies the data on the volumes. To reuse PVCs from an earlier stack, destroy the cluster, which keeps the PVCs unless deletePvcsOnDestroy is set, and then pulumi up with their token. See docs/operations.md, 'Destroy and recreate'",
+    },
+    jwtKeyGeneration: {
+        kind: "integer",
+        plain: "is part of the key's resource name",
+        check: isInteger(0, 999_999),
+        allowed: "an integer from 0 to 999999",
+        default: 0,
+        description:
+            "With `authTokenType: jwt`: generation of the key that signs login tokens. Raise it to rotate the key",
+        change: RESTARTS,
+    },
+} satisfies Partial<Settings>;

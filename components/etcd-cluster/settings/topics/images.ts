@@ -1,0 +1,105 @@
+/** The etcd version and the container images. */
+import type * as pulumi from "@pulumi/pulumi";
+
+import type { EtcdClusterArgs } from "../types";
+import { isImage, isOneOf, type Check } from "../values/checks";
+import { BOOLEAN, RESTARTS, type Settings } from "../values/setting";
+import { address, lowerCase } from "../values/scalar-spelling";
+import { derive } from "../../util/unresolved";
+import { DEFAULT_IMAGES, ETCD_REPOSITORY } from "../formats/default-images";
+import { isSupportedVersion, SUPPORTED_VERSIONS, SUPPORTED_VERSIONS_SHORT, versionOfImage } from "../formats/versions";
+
+const { version: VERSION, kubectl: KUBECTL } = DEFAULT_IMAGES;
+const TOOLBOX = "docker.io/library/busybox:1.37.0-musl";
+
+/** Prefixes a default image with `imageRegistry`. Not applied to images that the user sets. */
+export const mirrored = ({ imageRegistry }: EtcdClusterArgs, image: pulumi.Input<string>): pulumi.Input<string> =>
+    derive({ imageRegistry, image }, (plain) =>
+        plain.imageRegistry === undefined ? plain.image : `${plain.imageRegistry}/${plain.image}`,
+    );
+
+export const selectVersion = (
+    { version, image }: EtcdClusterArgs,
+    fallback: pulumi.Input<string>,
+): pulumi.Input<string> =>
+    version === undefined
+        ? derive({ image, fallback }, (plain) => (plain.image && versionOfImage(plain.image)) ?? plain.fallback)
+        : derive(version, (given) => given.replace(/^v/, ""));
+
+/** A registry host with an optional path and no tag. */
+const isRegistry: Check = (value) =>
+    typeof value === "string" &&
+    value.length <= 200 &&
+    isImage(value) &&
+    !/@|:[^:/]*[A-Za-z_.-][^/]*$|\/[^/]*:/.test(value);
+
+export const IMAGES = {
+    version: {
+        kind: "text",
+        check: (value) => typeof value === "string" && isSupportedVersion(value),
+        spelling: lowerCase,
+        allowed: SUPPORTED_VERSIONS,
+        defaultText: `the version in the tag of \`image\`, otherwise \`${VERSION}\` in a new stack`,
+        // An older stack may run another patch; see `options.images.version`.
+        option: (args) => selectVersion(args, VERSION),
+        description: `etcd version: ${SUPPORTED_VERSIONS_SHORT}`,
+        change: `${RESTARTS}; skipping a minor version is refused, and so is a minor downgrade without \`allowDowngrade\``,
+    },
+    allowVulnerableVersion: {
+        ...BOOLEAN,
+        default: false,
+        description:
+            "Allow a `version` with [known vulnerabilities](SECURITY.md#etcd-versions-with-known-vulnerabilities). Not needed to upgrade from one",
+        change: "has no effect by itself",
+    },
+    allowDowngrade: {
+        ...BOOLEAN,
+        default: false,
+        description:
+            "Allow a [downgrade by one minor version](docs/operations.md#downgrade-etcd): 3.7 to 3.6, or 3.6 to 3.5. Unset it afterwards",
+        change: "has no effect by itself",
+    },
+    image: {
+        kind: "text",
+        check: isImage,
+        allowed: `an image reference such as ${ETCD_REPOSITORY}:v${VERSION}`,
+        defaultText: `\`${ETCD_REPOSITORY}:v<version>\``,
+        description: "Image with `etcd` and `etcdctl` on its PATH. It needs no shell",
+        change: RESTARTS,
+    },
+    toolboxImage: {
+        kind: "text",
+        check: isImage,
+        allowed: `an image reference such as ${TOOLBOX}`,
+        defaultText: `\`${TOOLBOX}\``,
+        option: (args) => args.toolboxImage ?? mirrored(args, TOOLBOX),
+        description: "Image with a static `/bin/busybox`",
+        change: RESTARTS,
+    },
+    kubectlImage: {
+        kind: "text",
+        check: isImage,
+        allowed: `an image reference such as ${KUBECTL}`,
+        defaultText: `\`${KUBECTL}\` in a new stack`,
+        description: "Image with `/bin/kubectl`",
+        change: RESTARTS,
+    },
+    imagePullPolicy: {
+        kind: "text",
+        check: isOneOf(["Always", "IfNotPresent", "Never"]),
+        allowed: "Always, IfNotPresent or Never",
+        default: "IfNotPresent",
+        description: "`Always`, `IfNotPresent` or `Never`, for all images",
+        change: RESTARTS,
+    },
+    imageRegistry: {
+        kind: "text",
+        check: isRegistry,
+        spelling: address,
+        allowed: "a registry host with an optional path and no tag, such as registry.example.org/mirror",
+        defaultText: "none",
+        description:
+            "[Mirror](docs/production.md#private-registries) that holds the default images under their full names, as in `<imageRegistry>/docker.io/library/busybox`. It does not apply to images that you set",
+        change: RESTARTS,
+    },
+} satisfies Partial<Settings>;

@@ -1,0 +1,47 @@
+/** Alerts and dashboard. */
+import { isText } from "../values/checks";
+import { fieldProblems, type Fields } from "../values/fields";
+import { BOOLEAN, LABELS, NO_RESTART, objectSetting, type Settings } from "../values/setting";
+import { fieldsOf } from "../values/respell";
+import { address } from "../values/scalar-spelling";
+import { derive, type Plain } from "../../util/unresolved";
+import type { EtcdMonitoring } from "../types/monitoring";
+
+const FIELDS: Fields<EtcdMonitoring> = {
+    enabled: { ...BOOLEAN, required: true },
+    labels: LABELS,
+    documents: {
+        check: isText(/^https?:\/\/[-\w.~:/?#[\]@!$&'()*+,;=%]+$/, 500),
+        spelling: address,
+        allowed: "the URL of the directory that contains docs/, such as https://git.example.org/etcd/blob/main",
+    },
+};
+
+/** The links in alerts are appended to `documents`, so it is empty or ends with a slash. */
+const withDefaults = ({ labels = {}, documents = "" }: Plain<EtcdMonitoring>) => ({
+    labels,
+    documents: documents.replace(/([^/])$/, "$1/"),
+});
+
+export const MONITORING = {
+    monitoring: {
+        ...objectSetting(
+            "monitoring",
+            "an object with enabled, and optionally labels and documents",
+            fieldsOf(FIELDS),
+            (value) => fieldProblems("monitoring", value, FIELDS),
+        ),
+        option: ({ monitoring }) => derive(monitoring, (given) => (given?.enabled ? withDefaults(given) : undefined)),
+        layout: {
+            plain: {
+                monitoring: "decides whether the monitoring objects are created; labels and documents may be Outputs",
+                "monitoring.enabled": "decides whether the monitoring objects are created",
+            },
+            facts: ({ monitoring }) => monitoring?.enabled === true,
+        },
+        description:
+            "[Alerts and a dashboard](docs/monitoring.md) for the Prometheus operator and Grafana. Requires `monitoringNamespace`",
+        example: { "monitoring.enabled": "true", monitoringNamespace: "monitoring" },
+        change: NO_RESTART,
+    },
+} satisfies Partial<Settings>;

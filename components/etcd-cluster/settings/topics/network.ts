@@ -1,0 +1,142 @@
+/** Services and network policies. */
+import { isIP } from "net";
+
+import { isDnsLabel, isDomain, isHost, isInteger, isLabelName, isListOf, isOneOf, type Check } from "../values/checks";
+import { ANNOTATIONS, BOOLEAN, IN_PLACE, RESTARTS, type Settings } from "../values/setting";
+import { hostName } from "../values/scalar-spelling";
+import { ClientServiceType, Egress } from "../types/network";
+import { MEMBER_SERVICES } from "../formats/member-services";
+
+/** An IPv4 or IPv6 range. */
+const isCidr: Check = (value) => {
+    const [, address = "", bits] = (typeof value === "string" && /^([0-9a-fA-F.:]+)\/(\d{1,3})$/.exec(value)) || [];
+    const max = { 0: -1, 4: 32, 6: 128 }[isIP(address)]!;
+    return String(Number(bits)) === bits && Number(bits) <= max;
+};
+
+export const NETWORK = {
+    clientServiceType: {
+        kind: "text",
+        check: isOneOf(Object.values(ClientServiceType)),
+        allowed: "ClusterIP, NodePort or LoadBalancer",
+        default: ClientServiceType.ClusterIP,
+        description: "Type of the client Service: `ClusterIP`, `NodePort` or `LoadBalancer`",
+        change: IN_PLACE,
+    },
+    nodePort: {
+        kind: "integer",
+        check: isInteger(30000, 32767),
+        allowed: "an integer from 30000 to 32767",
+        defaultText: "chosen by Kubernetes",
+        description: "Node port of the client Service, 30000 to 32767. Requires `NodePort` or `LoadBalancer`",
+        change: IN_PLACE,
+    },
+    serviceAnnotations: {
+        ...ANNOTATIONS,
+        description: "Annotations of the client Service",
+        change: IN_PLACE,
+    },
+    loadBalancerSourceRanges: {
+        kind: "texts",
+        check: isListOf(isCidr, 64),
+        allowed: "a list of at most 64 CIDR ranges such as 10.0.0.0/8",
+        defaultText: "any address",
+        fallback: [],
+        description: "CIDR ranges that may connect to the load balancers. Requires `LoadBalancer`",
+        change: IN_PLACE,
+    },
+    loadBalancerClass: {
+        kind: "text",
+        check: isLabelName,
+        allowed: "a load balancer class such as service.k8s.aws/nlb",
+        defaultText: "the Kubernetes cluster's default",
+        description: "Load balancer implementation. Requires `LoadBalancer`",
+        change: "needs an intermediate `pulumi up` without a load balancer",
+    },
+    memberServices: {
+        ...MEMBER_SERVICES,
+        layout: {
+            plain: { memberServices: "decides whether the Services are created; its fields may be Outputs" },
+            facts: ({ memberServices }) => memberServices !== undefined,
+        },
+        description: "[One Service per member](docs/clients.md#clients-outside-the-kubernetes-cluster)",
+        example: { "memberServices.type": "LoadBalancer", "memberServices.host": "etcd-%d.example.org" },
+        change: IN_PLACE,
+    },
+    stableAddresses: {
+        ...BOOLEAN,
+        default: false,
+        plain: "decides whether the Services are created",
+        description:
+            "Give the members addresses that survive a restart, which [shortens restarts](docs/operations.md#dns-caches)",
+        change: `${RESTARTS} and changes the output \`endpoints\`; after you unset it, the earlier endpoints stop working`,
+    },
+    clientNamespaces: {
+        kind: "texts",
+        check: isListOf(isDnsLabel, 32),
+        allowed: "a list of at most 32 namespace names",
+        defaultText: "any namespace",
+        fallback: [],
+        description: "Namespaces that may reach the client port. Requires `ClusterIP` or `clientCidrs`",
+        example: { "clientNamespaces[0]": "apps" },
+        change: IN_PLACE,
+    },
+    clientCidrs: {
+        kind: "texts",
+        check: isListOf(isCidr, 64),
+        allowed: "a list of at most 64 CIDR ranges such as 10.0.0.0/16",
+        defaultText: "any address, unless `clientNamespaces` is set",
+        fallback: [],
+        description:
+            "CIDR ranges that may reach the client port besides `clientNamespaces`, for clients on the host network or outside",
+        change: IN_PLACE,
+    },
+    monitoringNamespace: {
+        kind: "text",
+        check: isDnsLabel,
+        allowed: "the name of a namespace",
+        defaultText: "none",
+        description: "Namespace that may reach the metrics port, 2381",
+        change: IN_PLACE,
+    },
+    egress: {
+        kind: "text",
+        plain: "decides whether the egress policy is created",
+        check: isOneOf(Object.values(Egress)),
+        allowed: "open or restricted",
+        default: Egress.Open,
+        description:
+            "Outgoing connections: `open`, or `restricted` to [DNS, the members and the API server](docs/production.md#default-deny-namespaces)",
+        change: IN_PLACE,
+    },
+    apiServerCidrs: {
+        kind: "texts",
+        check: isListOf(isCidr, 64),
+        allowed: "a list of at most 64 CIDR ranges such as 192.0.2.10/32",
+        defaultText: "ports 443 and 6443 on any address",
+        fallback: [],
+        description:
+            "CIDR ranges of the Kubernetes API server; pods may reach all their TCP ports. Requires `egress: restricted`",
+        change: IN_PLACE,
+    },
+    externalHost: {
+        kind: "text",
+        check: isHost,
+        spelling: hostName,
+        allowed: "a host name or an IP address",
+        defaultText: "none",
+        description: "Host name or IP address that external clients connect to. It goes into the certificate",
+        change: IN_PLACE,
+    },
+    clusterDomain: {
+        kind: "text",
+        check: isDomain,
+        spelling: hostName,
+        allowed: "a lower-case DNS domain such as cluster.local",
+        default: "cluster.local",
+        description: "DNS domain of the Kubernetes cluster",
+        change: `is refused with TLS; without TLS, it ${RESTARTS} and updates the URLs in the member list`,
+        refusal:
+            "the member certificate is issued for names in this domain, so the members could not verify each other. Keep the domain, or create a new stack and move the data",
+    },
+} satisfies Partial<Settings>;

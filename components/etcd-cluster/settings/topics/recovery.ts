@@ -1,0 +1,66 @@
+/** Requests to recover from a lost quorum or a volume rollback. */
+import { isInteger, isText } from "../values/checks";
+import type { Settings } from "../values/setting";
+import { MAX_REPLICAS } from "../../names";
+import { isConfirmation, isInStore } from "../formats/recovery-points";
+
+const isFileName = isText(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, 128);
+
+export const RECOVERY = {
+    recoverFrom: {
+        kind: "integer",
+        plain: "decides whether the restore Job is created",
+        check: isInteger(0, MAX_REPLICAS - 1),
+        allowed: "an ordinal from 0 to `replicas` - 1",
+        defaultText: "none",
+        unset: -1,
+        description: "Ordinal of the member to recover from after a lost quorum. Unset it afterwards",
+        change: "requests one recovery, which is refused while the cluster has a quorum unless `confirmRollback` is set",
+    },
+    recoverSnapshot: {
+        kind: "text",
+        plain: "decides whether the restore Job is created",
+        check: (value) => isFileName(value) || (typeof value === "string" && isInStore(value)),
+        allowed:
+            "backup:latest, backup:NAME, backup:TIME in UTC such as backup:2026-11-27T03:00:00Z, archive:latest, archive:TIME, archive:REVISION, archive:NAME, or the name of a file in the volume's root directory (1 to 128 characters of A-Z a-z 0-9 . _ -)",
+        defaultText: "none",
+        description:
+            "With `recoverFrom`, restore a backup (`backup:latest`, `backup:TIME`, `backup:NAME`), a point of the [continuous backups](docs/continuous-backups.md) (`archive:latest`, `archive:TIME`, `archive:REVISION`, `archive:NAME`) or a snapshot file on that member's volume instead of using its data. Unset it together with `recoverFrom`",
+        change: "requests a new recovery",
+    },
+    confirmRollback: {
+        kind: "text",
+        check: isConfirmation,
+        allowed: "BACKUP-NAME@CLUSTER-ID, as pulumi up prints it when a restore is requested on a serving cluster",
+        defaultText: "none",
+        description:
+            "Confirms that a serving cluster is rolled back to the backup that `recoverSnapshot` selects. `pulumi up` prints the value, which works once",
+        change: "stops client writes, takes a safety backup and restores, if the value matches",
+    },
+    acceptVolumes: {
+        kind: "text",
+        check: isText(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, 64),
+        allowed: "any value not used before, such as a date: 1 to 64 characters of A-Z a-z 0-9 . _ -",
+        defaultText: "none",
+        description: "Any new value, such as a date. Confirms that all volumes were rolled back on purpose",
+        change: "starts only the fenced members, on their volumes",
+    },
+    confirmEmptyCluster: {
+        kind: "text",
+        check: isText(/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/, 36),
+        allowed: "the UID that pulumi up prints when it refuses to start an empty cluster",
+        defaultText: "none",
+        description:
+            "Confirms that a stack which has lost its namespace or all its state starts again without data. `pulumi up` prints the value, which works once",
+        change: "bootstraps an empty cluster, if the value matches and all volumes are empty",
+    },
+    confirmKeptVolumes: {
+        kind: "text",
+        check: isText(/^\d-[0-9a-f]{8}(,\d-[0-9a-f]{8})*$/, 128),
+        allowed: "the list that pulumi up prints when it finds the volumes of a destroyed stack",
+        defaultText: "none",
+        description:
+            "Confirms that a new stack continues with the data that `pulumi destroy` has kept. `pulumi up` prints the value, which works only for those PVCs",
+        change: "starts the members on the PVCs that it names, and gives root this stack's password",
+    },
+} satisfies Partial<Settings>;

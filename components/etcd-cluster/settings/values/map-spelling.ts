@@ -1,0 +1,9 @@
+/** Spellings of the maps that several settings take. */
+import { isLabelValue } from "./checks";
+import { mapOf } from "./respell";
+import { exactText } from "./scalar-spelling";
+
+export const labels = mapOf(() => ({ check: isLabelValue }));
+
+/** Text in which every character counts. */
+export const annotations = mapOf(() => ({ check: (value) => typeof value === "string", onlySpelling: exactText }));

@@ -1,0 +1,58 @@
+/** An invalid argument, and the error that lists all of them. */
+import * as pulumi from "@pulumi/pulumi";
+
+import { isUnresolved } from "../../util/unresolved";
+import { describeInvisible, printable } from "./characters";
+
+/** `allowed` describes the valid values. Where that is not enough, `fix` says in full sentences what is wrong and what to do. */
+export type Problem = { key: string; value: unknown } & (
+    { allowed: string; fix?: undefined } | { fix: string; allowed?: undefined }
+);
+
+/** Replaces a value that may be a secret. */
+export const HIDDEN = "(not shown)";
+
+/** Builds a RunError, which the engine prints without a stack trace. */
+export function errorOf(problems: Problem[]): pulumi.RunError {
+    const lines = problems.map(formatProblem);
+    return new pulumi.RunError(
+        [`the etcd cluster's configuration has ${countOf(problems.length)}:`, ...lines, "Nothing was changed."].join(
+            "\n",
+        ),
+    );
+}
+
+export function formatProblem({ key, value, allowed, fix }: Problem): string {
+    const line = `  ${formatKey(key)} is ${formatValue(value)}${fix ? `. ${fix}` : `; allowed: ${allowed}`}`;
+    const inName = describeInvisible(key);
+    const invisible = inName ?? (isUnresolved(value) ? undefined : describeInvisible(textOf(value)));
+    return invisible ? `${line}${fix ? "" : "."} The ${inName ? "name" : "value"} contains ${invisible}.` : line;
+}
+
+/** Longer values are truncated in the error. */
+const MAX_VALUE_LENGTH = 120;
+
+/** Formats any value on one line, with control and invisible characters escaped. */
+function formatValue(value: unknown): string {
+    if (value === undefined) {
+        return "not set";
+    }
+    if (isUnresolved(value)) {
+        return "an unresolved Output";
+    }
+    const text = printable(textOf(value));
+    return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}... (${text.length} characters)` : text;
+}
+
+const formatKey = (key: string) => (/^[\w.-]{1,100}$/.test(key) ? key : formatValue(key));
+
+function textOf(value: unknown): string {
+    try {
+        return JSON.stringify(value) ?? typeof value;
+    } catch {
+        // A circular reference or a BigInt.
+        return typeof value;
+    }
+}
+
+const countOf = (count: number) => (count === 1 ? "1 problem" : `${count} problems`);

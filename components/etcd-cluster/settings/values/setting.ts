@@ -1,0 +1,116 @@
+/** The type of an entry in a feature's settings table, and parts that several entries share. */
+import type { EtcdClusterArgs } from "../types";
+import type { Plain } from "../../util/unresolved";
+import { isAnnotations, isBoolean, isLabels, isRecord, type Check } from "./checks";
+import type { Problem } from "./problem";
+import { annotations, labels } from "./map-spelling";
+import type { Rule } from "./respell";
+import type { Spelling } from "./scalar-spelling";
+
+export type Key = keyof EtcdClusterArgs;
+
+/** The arguments once all Outputs have resolved. */
+export type PlainArgs = Plain<EtcdClusterArgs>;
+
+type Value<K extends Key> = NonNullable<PlainArgs[K]>;
+
+/** How `pulumi config` stores a value, derived from the argument's type. */
+type KindOf<V> = [V] extends [boolean]
+    ? "boolean"
+    : [V] extends [number]
+      ? "integer"
+      : [V] extends [string]
+        ? "text"
+        : [V] extends [number[]]
+          ? "integers"
+          : [V] extends [string[]]
+            ? "texts"
+            : "object";
+
+/** For an object that may contain Outputs, although parts of it decide which resources exist. */
+interface Layout {
+    /** The paths that cannot be Outputs, each with a reason like that of `plain`. `*` stands for any field or item. */
+    plain: Record<string, string>;
+    /** Computes `options.layout.KEY` from those paths, and from which fields are set. */
+    facts: (args: EtcdClusterArgs) => unknown;
+}
+
+/** A constant default, which Pulumi.yaml declares too. */
+interface Fixed<K extends Key> {
+    default: Value<K>;
+}
+
+/** A default that depends on other arguments, or no default. */
+interface Derived {
+    default?: undefined;
+    /** Describes the default in Markdown. */
+    defaultText: string;
+    /** Computes the option, with `derive` for an argument that may be an Output. Without it, the argument is passed through. */
+    option?: (args: EtcdClusterArgs) => unknown;
+    /** The value that means "not set" in Pulumi.yaml. Needed for an integer where 0 is valid, and for a list of objects. */
+    unset?: number | object;
+}
+
+interface Common<K extends Key> extends Rule {
+    kind: KindOf<Value<K>>;
+    /** Validates the value alone. An Output is validated when it resolves. */
+    check: Check;
+    /** Describes the valid values in the error message. */
+    allowed: string;
+    /** For an object: reports problems by field instead of one problem for the whole value. It may find none. */
+    problems?: (value: unknown) => Problem[];
+    /** One line of Markdown for docs/configuration.md and Pulumi.yaml. Links are relative to the repository root. */
+    description: string;
+    /** Paths and values for `pulumi config set --path`. Together they must be a valid configuration; a test checks that. */
+    example?: Record<string, string>;
+    /** Completes the sentence "A change ...". */
+    change: string;
+    /** Makes the setting immutable (see validation/changes.ts), and says why and what to do instead. */
+    refusal?: string;
+    /** The option of an omitted argument, if Pulumi.yaml cannot declare it as `default`. */
+    fallback?: Value<K>;
+    /** Refuses Outputs, and completes the sentence "It must be a plain value, because it ...". */
+    plain?: string;
+    layout?: Layout;
+    /** Hidden in messages and left out of the options. */
+    secret?: true;
+    /** Never normalized. This holds for secrets too. */
+    verbatim?: true;
+}
+
+export type Setting<K extends Key> = Common<K> & (Fixed<K> | Derived);
+
+/** An argument without a setting is a type error. */
+export type Settings = { [K in Key]-?: Setting<K> };
+
+export type AnySetting = Settings[Key];
+
+export const BOOLEAN = { kind: "boolean", check: isBoolean, allowed: "true or false" } as const;
+
+const MAP = { kind: "object", defaultText: "none", fallback: {} } as const;
+export const LABELS = { ...MAP, check: isLabels, spelling: labels, allowed: "a map of label names to label values" };
+export const ANNOTATIONS = {
+    ...MAP,
+    check: isAnnotations,
+    spelling: annotations,
+    allowed:
+        "a map of annotation names to strings of up to 16Ki each and 255Ki in total, without the reserved prefix etcd-cluster/",
+};
+
+/** An object that is validated field by field. `find` gets only objects. */
+export function objectSetting(
+    key: Key,
+    allowed: string,
+    spelling: Spelling,
+    find: (value: Record<string, unknown>) => Problem[],
+) {
+    const problems = (value: unknown): Problem[] => (isRecord(value) ? find(value) : [{ key, value, allowed }]);
+    const check: Check = (value) => problems(value).length === 0;
+    return { kind: "object", allowed, spelling, check, problems, defaultText: "none" } as const;
+}
+
+/** Shared texts for `change`. */
+export const RESTARTS = "restarts one member at a time";
+export const REFUSED = "is refused";
+export const IN_PLACE = "is applied in place";
+export const NO_RESTART = `${IN_PLACE}, without restarts`;

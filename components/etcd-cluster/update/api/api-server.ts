@@ -1,0 +1,136 @@
+/**
+ * Direct requests to the API server, for facts that no resource provides. They use the provider's kubeconfig, and so the
+ * permissions of the user who runs `pulumi up`. Callers must tolerate failure: a permission may be missing, or only the provider
+ * may understand the kubeconfig.
+ */
+import type {
+    AppsV1Api,
+    AuthorizationV1Api,
+    BatchV1Api,
+    CoreV1Api,
+    CoreV1Event,
+    KubeConfig,
+    KubernetesObjectApi,
+    V1Job,
+    V1Pod,
+} from "@kubernetes/client-node";
+import * as fs from "fs";
+import * as path from "path";
+
+import { selectorOf } from "../../names";
+import { quoted } from "../../util/quoted";
+import type { ProviderSettings } from "./provider-settings";
+import { proxyFor } from "./proxy";
+import { loadClientLibrary } from "./client-library";
+
+export interface ApiServer {
+    core: CoreV1Api;
+    apps: AppsV1Api;
+    authorization: AuthorizationV1Api;
+    batch: BatchV1Api;
+    objects: KubernetesObjectApi;
+    /** The namespace of the kubeconfig's context, if it names one. */
+    namespace?: string;
+    /** The context, if the provider names one. */
+    context?: string;
+}
+
+const TIMEOUT_MS = 15_000;
+
+/** Resolves to undefined if the API server is not to be asked. */
+export type Connect = () => Promise<ApiServer | undefined>;
+
+/** Rejects if the settings select no cluster. */
+export async function apiServerOf(
+    { kubeconfig = process.env.KUBECONFIG, context, cluster }: ProviderSettings,
+    timeoutMs = TIMEOUT_MS,
+): Promise<ApiServer> {
+    const { AppsV1Api, AuthorizationV1Api, BatchV1Api, CoreV1Api, KubeConfig, KubernetesObjectApi } =
+        await loadClientLibrary();
+    if (cluster !== undefined) {
+        throw new Error("kubernetes:cluster is set, which only the provider supports");
+    }
+    const config = new KubeConfig();
+    if (!kubeconfig) {
+        config.loadFromDefault();
+    } else if (/[\n{]/.test(kubeconfig)) {
+        config.loadFromString(kubeconfig);
+    } else {
+        for (const file of kubeconfig.split(path.delimiter).filter((each) => fs.existsSync(each))) {
+            const more = new KubeConfig();
+            more.loadFromFile(file);
+            append(config, more);
+        }
+    }
+    if (context !== undefined) {
+        config.setCurrentContext(context);
+    }
+    config.clusters = config.clusters.map((each) => ({ ...each, proxyUrl: each.proxyUrl ?? proxyFor(each.server) }));
+    const authenticate = config.applySecurityAuthentication.bind(config);
+    // The one place that sees every request.
+    config.applySecurityAuthentication = (request) => {
+        request.setSignal(AbortSignal.timeout(timeoutMs));
+        return authenticate(request);
+    };
+    return {
+        core: config.makeApiClient(CoreV1Api),
+        apps: config.makeApiClient(AppsV1Api),
+        authorization: config.makeApiClient(AuthorizationV1Api),
+        batch: config.makeApiClient(BatchV1Api),
+        objects: config.makeApiClient(KubernetesObjectApi),
+        namespace: config.getContextObject(config.currentContext)?.namespace,
+        context,
+    };
+}
+
+/** As in kubectl and the provider, the first file wins. The library's own merge prefers the last, and refuses repeated names. */
+function append(config: KubeConfig, more: KubeConfig): void {
+    config.clusters.push(...more.clusters);
+    config.users.push(...more.users);
+    config.contexts.push(...more.contexts);
+    config.currentContext ||= more.currentContext;
+}
+
+/** The result, or undefined if the request fails or times out. */
+export const tryRequest = <T>(request: Promise<T>): Promise<T | undefined> => request.catch(() => undefined);
+
+export async function membersOf(core: CoreV1Api, namespace: string, name: string): Promise<V1Pod[]> {
+    return (await core.listNamespacedPod({ namespace, labelSelector: selectorOf(name) })).items;
+}
+
+export async function listJobPods({ core }: ApiServer, { metadata }: V1Job): Promise<V1Pod[]> {
+    const labelSelector = `controller-uid=${metadata!.uid}`;
+    return (await core.listNamespacedPod({ namespace: metadata!.namespace!, labelSelector })).items;
+}
+
+export async function listEvents({ core }: ApiServer, { metadata }: V1Job | V1Pod): Promise<CoreV1Event[]> {
+    const fieldSelector = `involvedObject.uid=${metadata!.uid}`;
+    return (await core.listNamespacedEvent({ namespace: metadata!.namespace!, fieldSelector })).items;
+}
+
+/** How a printed kubectl command starts, so that it reaches this cluster whatever the current context is. */
+export const kubectlFor = ({ context }: ApiServer, namespace?: string): string =>
+    ["kubectl", context && `--context ${quoted(context)}`, namespace && `-n ${namespace}`].filter(Boolean).join(" ");
+
+interface Status {
+    reason?: string;
+    message?: string;
+}
+
+/** The Status with which the API server rejects the request. Undefined if it succeeds, or fails in any other way. */
+export const rejectionOf = (request: Promise<unknown>): Promise<Status | undefined> =>
+    tryRequest(
+        request.then(
+            () => undefined,
+            ({ body }: { body?: unknown }) =>
+                (typeof body === "string" ? JSON.parse(body) : body) as Status | undefined,
+        ),
+    );
+
+/** Errors that may clear by themselves: quota is released, a webhook returns, or a ServiceAccount is created. */
+const TRANSIENT =
+    /(exceeded|unknown for) quota|call(ing)? webhook|error looking up service account|not yet ready to handle|being (terminated|deleted)/;
+
+/** Must match the admission verdict in scripts/job/classify.sh. The tests run both on the same messages. */
+export const isFinalRefusal = (text: string): boolean =>
+    !TRANSIENT.test(text) && /is forbidden|denied (the )?request|is invalid|insufficient quota/.test(text);

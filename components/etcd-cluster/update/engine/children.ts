@@ -1,0 +1,65 @@
+/** Dependencies that concern all of the component's resources: one comes first, and one comes last. */
+import * as pulumi from "@pulumi/pulumi";
+
+import { namesOf } from "../../names";
+import { isUnknownInUpdate } from "../../util/unresolved";
+import type { Context } from "../../resources/shared/context";
+import type { Extension } from "./extension";
+import { protectedDuringJoin } from "../../resources/shared/join-protection";
+import { PERMANENT } from "../../resources/shared/protection";
+
+/**
+ * Makes a value depend on the last resource, which is never replaced. A Job or a Secret is deleted before it
+ * is replaced, and Pulumi may then delete the resources that use its outputs too.
+ */
+export type AfterAll = (value: pulumi.Input<string>) => pulumi.Output<string>;
+
+/** Call `finish` after all other resources are registered. The last resource also waits for `pending`. */
+export function trackChildren(
+    name: string,
+): Extension & { finish(context: Context, pending: Promise<void>): AfterAll } {
+    const all: pulumi.Resource[] = [];
+    let found: (clusterState: pulumi.Resource) => void;
+    const clusterState = new Promise<pulumi.Resource>((resolve) => (found = resolve));
+    return {
+        forChild: (child) => {
+            all.push(child.resource);
+            if (child.name === namesOf(name).clusterState) {
+                found(child.resource);
+                return child.opts;
+            }
+            // The ConfigMap's hook refuses an update that would replace every object; see preflight/replacement.ts.
+            return child.type.startsWith("kubernetes:")
+                ? pulumi.mergeOptions(child.opts, { dependsOn: clusterState })
+                : child.opts;
+        },
+        finish: (context, pending) => {
+            // The StatefulSet may wait for joinExisting too, so the children are listed only once that is known.
+            const register = (opts: pulumi.ResourceOptions) => {
+                const others = [...all];
+                const dependsOn = pending.then(() => others);
+                return registerLast(context, { ...opts, dependsOn });
+            };
+            const last = pulumi.output(protectedDuringJoin(context.options, register));
+            return (value) => last.apply(({ urn }) => urn).apply(() => pulumi.output(value));
+        },
+    };
+}
+
+/**
+ * It is permanent, and `pulumi destroy --exclude-protected` keeps whatever a protected resource depends on.
+ *
+ * With `--continue-on-error`, the engine skips it after any failure. It would then delete the previous scripts and keys, which
+ * running pods still mount, unless the program fails.
+ */
+function registerLast({ name, parent }: Context, opts: pulumi.ResourceOptions): pulumi.Stash {
+    const last = new pulumi.Stash(`${name}-complete`, { input: true }, { parent, ...PERMANENT, ...opts });
+    pulumi.output(isUnknownInUpdate(last.output)).apply((isSkipped) => {
+        if (isSkipped) {
+            throw new pulumi.RunError(
+                `stopped despite --continue-on-error: the update of ${name} failed, and its pods may still need the scripts and keys that Pulumi would delete next. Fix the error and run pulumi up again.`,
+            );
+        }
+    });
+    return last;
+}

@@ -1,0 +1,44 @@
+/** What the engine knows about earlier runs. It tells that only to the component's hooks. */
+import type * as pulumi from "@pulumi/pulumi";
+
+import type { Recorded } from "../guards/guard";
+import { resourceHook } from "../../util/hooks";
+import { unwrap } from "../../util/unresolved";
+import type { Extension, Hooks } from "./extension";
+
+export interface History {
+    /** The component's URN. Its Output would depend on all of the component's children. */
+    urn: string;
+    /** Whether this run creates the component. */
+    isNew: boolean;
+    /** The inputs that the previous `pulumi up` recorded. Undefined if the component is new or its inputs are unchanged. */
+    previousInputs?: Recorded;
+}
+
+export function watchHistory(name: string): Extension & { of(component: pulumi.Resource): Promise<History> } {
+    const hooks: Hooks = {};
+    const reported = new Promise<Omit<History, "urn">>((resolve) => {
+        hooks.beforeCreate = [resourceHook(`${name}-new`, () => resolve({ isNew: true }))];
+        hooks.beforeUpdate = [
+            resourceHook(`${name}-history`, async ({ oldInputs = {} }) =>
+                resolve({ isNew: false, previousInputs: await unwrap(oldInputs) }),
+            ),
+        ];
+    });
+    // Once the component is registered, its hooks have run. An unchanged component runs none.
+    const of = async (component: pulumi.Resource): Promise<History> => {
+        const urn = await new Promise<string>((resolve) => component.urn.apply(resolve));
+        return { urn, ...(await Promise.race([reported, { isNew: false }])) };
+    };
+    return { hooks, of };
+}
+
+/** Recorded on the component, so that the first update of an older stack always has `previousInputs`, which lack it. */
+export const FORMAT_INPUT = { format: 6 };
+
+/**
+ * A component stops being new as soon as it is recorded, and a first update may be killed right then, before it has remembered its
+ * defaults. Such a stack has no cluster-state ConfigMap yet. One that has lost the ConfigMap has remembered its defaults long ago.
+ */
+export const isFirstUpdate = ({ isNew, previousInputs }: History, lacksClusterState = false): boolean =>
+    isNew || (lacksClusterState && (previousInputs === undefined || "format" in previousInputs));

@@ -1,0 +1,54 @@
+/**
+ * Prints the commands that clean up after a first `pulumi up` with a mistake in an immutable setting. The program cannot tell
+ * that case from a failed update of a cluster with data, so the commands check the Kubernetes cluster and stop at any sign of
+ * data. They delete the PVCs too, because the next attempt has a different cluster token.
+ */
+import { namesOf, PVC_TEMPLATE, selectorOf } from "../../names";
+
+/** Checks the cluster-state ConfigMap and every PVC. scripts/member/bootstrap/report.sh writes the reports. */
+const EMPTY_CHECK = [
+    `check_empty() {`,
+    `  state=$(k get configmap CONFIGMAP --output 'jsonpath={.data}')`,
+    `  case $state in *'"formed"'* | *'":"data '* | *'":"foreign '*) echo "Stopped: this cluster has or had data: $state"; exit 1 ;; esac`,
+    `  claims=$(k get persistentvolumeclaims --selector LABELS --output 'jsonpath={range .items[*]}{.metadata.name},{.status.phase}{"\\n"}{end}')`,
+    // Read line by line, because zsh does not split words.
+    `  printf '%s\\n' "$claims" | while read -r claim; do`,
+    `    [ -n "$claim" ] || continue`,
+    `    number=\${claim#CLAIM-} number=\${number%,*}`,
+    `    case $claim$state in *,Pending* | *"\\"member-$number\\":\\"empty "* | *"\\"member-$number\\":\\"started "*) ;;`,
+    `      *) echo "Stopped: $claim may hold data. No pod has reported it as empty."; exit 1 ;; esac`,
+    `  done`,
+    `}`,
+];
+
+const COMMANDS = [
+    `( set -eu`,
+    `k() { kubectl --context "$(pulumi config get kubernetes:context)" --namespace NAMESPACE "$@"; }`,
+    ...EMPTY_CHECK,
+    `check_empty`,
+    `k scale statefulset SET --replicas 0 || test -z "$(k get statefulset SET --ignore-not-found --output name)"`,
+    `k wait pod --selector LABELS --for delete --timeout 300s`,
+    `check_empty`,
+    // With --target-dependents, Pulumi would also destroy the applications that use the cluster's outputs.
+    `pulumi destroy --target 'URN' $(pulumi stack export | awk -F '"' -v parent='URN' '$2 == "urn" { urn = $4 } $2 == "parent" && $4 == parent { print "--target=" urn }')`,
+    `k delete persistentvolumeclaim --selector LABELS`,
+    `)`,
+];
+
+/** `name` and `namespace` are those of the failed update. `urn` limits the destroy to this component. */
+export function cleanupInstructions(name: string, namespace: string, urn: string): string {
+    const { clusterState, statefulSet } = namesOf(name);
+    const placeholders: Record<string, string> = {
+        NAMESPACE: namespace,
+        URN: urn,
+        CONFIGMAP: clusterState,
+        SET: statefulSet,
+        LABELS: selectorOf(name),
+        CLAIM: `${PVC_TEMPLATE}-${statefulSet}`,
+    };
+    const lines = COMMANDS.map((line) => line.replace(/\b[A-Z]{3,}\b/g, (word) => placeholders[word] ?? word));
+    return [
+        "  The last pulumi up failed. If none has ever succeeded, no member was ever Ready, and you can delete this cluster and its PVCs. The commands below delete nothing unless they can verify that there is no data. Run them, then run pulumi up. See docs/troubleshooting.md, 'The first pulumi up failed'.",
+        ...lines.map((line) => `    ${line}`),
+    ].join("\n");
+}

@@ -1,0 +1,29 @@
+/** A feature's guard against unsafe changes to a running cluster. validation/changes.ts runs them all. */
+import type { EtcdClusterArgs } from "../../settings/types";
+import type { Options } from "../../settings/options";
+import type { Key } from "../../settings/values/setting";
+
+/** The component's inputs. They are stored in state, so their names and values must not change. */
+export type Recorded = Record<string, unknown>;
+
+export interface Change {
+    before: Recorded;
+    after: Recorded;
+    /** Whether the last `pulumi up` succeeded. */
+    succeeded: boolean;
+    /** The outputs of that update. A failed one leaves none. */
+    outputs: { version?: unknown; rootPassword?: unknown };
+    /** The commands that delete a cluster that never bootstrapped. */
+    cleanup: string;
+}
+
+export interface Guard {
+    /** The inputs that this guard compares. Settings with a `refusal` are recorded anyway, unless this overrides them. */
+    record?(options: Options, args: EtcdClusterArgs): Recorded;
+    /** The settings that may change now despite their `refusal`. */
+    permits?(change: Change): Key[];
+    refusals(change: Change): string[];
+    warnings?(change: Change): (string | undefined)[];
+    /** Its refusals show that the cluster has run, so they come without the cleanup commands. */
+    concernsRunningCluster?: true;
+}

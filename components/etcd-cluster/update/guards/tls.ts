@@ -1,0 +1,25 @@
+import type { Guard, Recorded } from "./guard";
+import { inputsOf } from "../../settings/options";
+import { FIRST_CA } from "../../settings/options/tls-sources";
+import { caRefusals } from "./ca-rotation";
+import { tlsRefusals } from "./tls-migration";
+
+/** Whether both updates only use generated CAs, whose rotation ca-rotation-guard.ts guards. */
+const isCaRotation = (before: Recorded, after: Recorded): boolean =>
+    [before, after].every(({ tls, tlsMigration }) => tls === "generated" && tlsMigration === undefined);
+
+export const TLS_GUARD: Guard = {
+    // Defaults are omitted (no TLS, the first CA), because older stacks never recorded them. Only a certificate fixes the domain.
+    record: (options) =>
+        options.tls === "off"
+            ? { clusterDomain: undefined }
+            : {
+                  ...inputsOf(options, ["tls", "tlsSecret", "tlsIssuer", "tlsMigration"]),
+                  ...(options.tlsCaGenerations.join() !== FIRST_CA.join() && inputsOf(options, ["tlsCaGenerations"])),
+              },
+    permits: ({ before, after }) => ((before.tls === undefined) !== (after.tls === undefined) ? ["clusterDomain"] : []),
+    refusals: ({ before, after, succeeded }) =>
+        isCaRotation(before, after)
+            ? caRefusals({ before: before.tlsCaGenerations, succeeded, desired: after.tlsCaGenerations })
+            : tlsRefusals(before, after, succeeded),
+};

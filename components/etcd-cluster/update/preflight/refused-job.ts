@@ -1,0 +1,115 @@
+/**
+ * Fails an awaited Job if Kubernetes refuses to create its pod or cannot schedule it, or if an injected sidecar keeps it from ending.
+ * A Job normally reports problems itself, but it cannot see these, and `pulumi up` would wait until the Job's deadline.
+ */
+import type { CoreV1Event, V1Job, V1Pod } from "@kubernetes/client-node";
+import * as pulumi from "@pulumi/pulumi";
+import { setTimeout as sleep } from "timers/promises";
+
+import { redacted } from "../../util/redact";
+import { isFinalRefusal, listEvents, listJobPods, tryRequest, type ApiServer, type Connect } from "../api/api-server";
+
+/** Most Jobs finish before the first poll. It also leaves time for a cause that the same `pulumi up` removes. */
+const FIRST_POLL_SECONDS = 30;
+const POLL_SECONDS = 10;
+/** How many polls in a row must find the pod unschedulable. That leaves an autoscaler a minute to react. */
+const UNSCHEDULABLE_POLLS = 5;
+/** How many polls in a row must find only a sidecar running. Some sidecars end by themselves. */
+const SIDECAR_POLLS = 5;
+/** A process that uses the Automation API outlives the update, and must not poll a deleted Job forever. */
+const MAX_FAILED_READS = 6;
+
+/** Whether Kubernetes has not created a pod for the Job yet. */
+export const hasNoPod = ({ status = {} }: V1Job): boolean =>
+    !status.active && !status.succeeded && !status.failed && !(status.conditions ?? []).length;
+
+const timeOf = ({ lastTimestamp, eventTime }: CoreV1Event): number =>
+    new Date(lastTimestamp ?? eventTime ?? 0).getTime();
+
+const latest = (events: CoreV1Event[], reasons: string[]): CoreV1Event | undefined =>
+    events
+        .filter(({ reason = "" }) => reasons.includes(reason))
+        .sort((a, b) => timeOf(a) - timeOf(b))
+        .at(-1);
+
+/** The latest reason why Kubernetes cannot create the pod, if that reason is permanent. */
+export function refusalOf(events: CoreV1Event[]): string | undefined {
+    const last = latest(events, ["FailedCreate"])?.message;
+    return last !== undefined && isFinalRefusal(last) ? last.replace(/^Error creating: /, "") : undefined;
+}
+
+/** Whether the cluster autoscaler or Karpenter is adding a node for the pod with these events. */
+function awaitsNode(events: CoreV1Event[]): boolean {
+    const last = latest(events, ["TriggeredScaleUp", "Nominated", "NotTriggerScaleUp"]);
+    return last !== undefined && last.reason !== "NotTriggerScaleUp";
+}
+
+/** Polls a Job that is about to be created, until it has finished, cannot be read, or the process ends. */
+export async function watchJob(
+    connect: Connect,
+    namespace: string,
+    name: string,
+    secrets: string[] = [],
+): Promise<void> {
+    await pause(FIRST_POLL_SECONDS);
+    const api = await connect();
+    let failedReads = 0;
+    let polls = 0;
+    while (api !== undefined && failedReads < MAX_FAILED_READS) {
+        const job = await tryRequest(api.batch.readNamespacedJob({ name, namespace }));
+        failedReads = job === undefined ? failedReads + 1 : 0;
+        if (job?.status?.conditions?.length) {
+            return;
+        }
+        const obstacle = job && (await tryRequest(findObstacle(api, job)));
+        polls = obstacle === undefined ? 0 : polls + 1;
+        const error = obstacle && polls >= obstacle.polls ? obstacle.text : undefined;
+        // The same method as in scripts/rollout/watch.sh.
+        const body = [{ op: "add", path: "/spec/activeDeadlineSeconds", value: 1 }];
+        if (error !== undefined && (await tryRequest(api.batch.patchNamespacedJob({ name, namespace, body })))) {
+            return pulumi.log.error(redacted(`gave up: ${error}`, secrets));
+        }
+        await pause(POLL_SECONDS);
+    }
+}
+
+/** The timer does not keep the process alive. */
+const pause = (seconds: number) => sleep(seconds * 1000, undefined, { ref: false });
+
+interface Obstacle {
+    text: string;
+    /** How many polls in a row must find it. */
+    polls: number;
+}
+
+async function findObstacle(api: ApiServer, job: V1Job): Promise<Obstacle | undefined> {
+    const { name } = job.metadata!;
+    if (hasNoPod(job)) {
+        const refusal = refusalOf(await listEvents(api, job));
+        const text = `Kubernetes refuses to create the pod of the Job ${name}: ${refusal}. No further member was restarted. Fix the cause, then run pulumi up again. See docs/troubleshooting.md, 'Kubernetes refuses a pod'.`;
+        return refusal === undefined ? undefined : { text, polls: 1 };
+    }
+    const pods = job.status?.active && !job.status.ready ? await listJobPods(api, job) : [];
+    const sidecar = pods.map((pod) => remainingSidecar(job, pod)).find(Boolean);
+    if (sidecar !== undefined) {
+        const text = `the Job ${name} cannot end, because the injected container ${sidecar} keeps running. Move the label or annotation that injects it from podLabels or podAnnotations to memberLabels or memberAnnotations, or turn the injection off with jobLabels or jobAnnotations. Then run pulumi up again. See docs/production.md, 'Members and Jobs'.`;
+        return { text, polls: SIDECAR_POLLS };
+    }
+    const noNode = await whyUnschedulable(api, pods);
+    const text = `the pod of the Job ${name} cannot be scheduled: ${noNode} No further member was restarted. Add a node, or change nodeSelector, tolerations or jobAffinity, then run pulumi up again. See docs/production.md, 'Members and Jobs'.`;
+    return noNode === undefined ? undefined : { text, polls: UNSCHEDULABLE_POLLS };
+}
+
+/** The name of a container that a webhook has added, if all of the Job's own containers have ended. */
+function remainingSidecar({ spec }: V1Job, { status }: V1Pod): string | undefined {
+    const own = spec?.template.spec?.containers.map(({ name }) => name) ?? [];
+    const remaining = (status?.containerStatuses ?? []).filter(({ state }) => !state?.terminated);
+    return remaining.some(({ name }) => own.includes(name)) ? undefined : remaining[0]?.name;
+}
+
+/** The scheduler's reason, unless it is preempting other pods or a node is being added. */
+async function whyUnschedulable(api: ApiServer, pods: V1Pod[]): Promise<string | undefined> {
+    const pod = pods.find(({ status }) => status?.phase === "Pending" && !status.nominatedNodeName);
+    const condition = pod?.status?.conditions?.find(({ reason }) => reason === "Unschedulable");
+    return condition && !awaitsNode(await listEvents(api, pod!)) ? condition.message : undefined;
+}
