@@ -9,7 +9,7 @@ runtime:
     # Skips the type check, which would take half of a preview's time. Editors and `npm test` run it.
     tsconfig: tsconfig.pulumi.json
 # Invalid values are refused at preview, all in one error. "", 0, {} and [] mean "not set" where that is the default.
-# `npm run generate` writes this block from the settings that components/etcd-cluster/features.ts lists.
+# `npm run generate` writes this block from components/etcd-cluster/settings/topics.
 config:
   replicas:
     default: 3
@@ -25,7 +25,7 @@ config:
     description: Namespace of the cluster. It must exist. A change is refused.
   resources:
     default: {}
-    description: Requests and limits of the etcd container (sizing). For a busy cluster, start with 4 CPUs and 4Gi. Omitted values keep their defaults. {} means requests of 100m CPU and 256Mi memory; a memory limit of 5 times the quota plus 256Mi, at least 1Gi. A change restarts one member at a time.
+    description: "Requests and limits of the etcd container (sizing). For a busy cluster, start with 4 CPUs and 4Gi. Omitted values keep their defaults. {} means requests of 100m CPU and 256Mi memory; a memory limit of 5 times the quota plus 256Mi, at least 1Gi. A change restarts one member at a time. Example: pulumi config set --path resources.limits.cpu 2."
   affinity:
     default: soft
     description: "Spread members across nodes: soft (preferred), hard (one member per node) or none. A change restarts one member at a time."
@@ -70,10 +70,10 @@ config:
     description: "Pull Secrets for a private registry. [] means none. A change restarts one member at a time. Example: pulumi config set --path 'imagePullSecrets[0]' registry."
   tolerations:
     default: []
-    description: Tolerations of the pods. [] means none. A change restarts one member at a time.
+    description: "Tolerations of the pods. [] means none. A change restarts one member at a time. Example: pulumi config set --path 'tolerations[0].key' dedicated; pulumi config set --path 'tolerations[0].operator' Equal; pulumi config set --path 'tolerations[0].value' etcd."
   nodeSelector:
     default: {}
-    description: Labels of the nodes that the pods may run on. {} means none. A change restarts one member at a time.
+    description: 'Labels of the nodes that the pods may run on. {} means none. A change restarts one member at a time. Example: pulumi config set --path ''nodeSelector["example.org/team"]'' platform.'
   priorityClassName:
     default: ""
     description: PriorityClass of the pods. Empty means the Kubernetes cluster's default. A change restarts one member at a time.
@@ -82,40 +82,40 @@ config:
     description: "Spread members across zones: soft (preferred), hard (a pod stays Pending rather than skew the spread) or none. A change restarts one member at a time."
   podLabels:
     default: {}
-    description: Labels of member and Job pods. {} means none. A change restarts one member at a time.
+    description: 'Labels of member and Job pods. {} means none. A change restarts one member at a time. Example: pulumi config set --path ''podLabels["example.org/team"]'' platform.'
   podAnnotations:
     default: {}
-    description: Annotations of member and Job pods. {} means none. A change restarts one member at a time.
+    description: 'Annotations of member and Job pods. {} means none. A change restarts one member at a time. Example: pulumi config set --path ''podAnnotations["example.org/team"]'' platform.'
   memberLabels:
     default: {}
-    description: Labels of the member pods only. {} means none. A change restarts one member at a time.
+    description: 'Labels of the member pods only. {} means none. A change restarts one member at a time. Example: pulumi config set --path ''memberLabels["example.org/team"]'' platform.'
   memberAnnotations:
     default: {}
-    description: Annotations of the member pods only. {} means none. A change restarts one member at a time.
+    description: 'Annotations of the member pods only. {} means none. A change restarts one member at a time. Example: pulumi config set --path ''memberAnnotations["example.org/team"]'' platform.'
   memberAffinity:
     default: {}
-    description: Kubernetes affinity of the member pods only. {} means none. A change restarts one member at a time.
+    description: "Kubernetes affinity of the member pods only. {} means none. A change restarts one member at a time. Example: pulumi config set --path 'memberAffinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].key' pool; pulumi config set --path 'memberAffinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].operator' Exists."
   jobLabels:
     default: {}
-    description: Labels of all pods except the members. {} means none. A change is applied in place, without restarts.
+    description: 'Labels of all pods except the members. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path ''jobLabels["example.org/team"]'' platform.'
   jobAnnotations:
     default: {}
-    description: Annotations of all pods except the members. {} means none. A change is applied in place, without restarts.
+    description: 'Annotations of all pods except the members. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path ''jobAnnotations["example.org/team"]'' platform.'
   jobAffinity:
     default: {}
-    description: Kubernetes affinity of all pods except the members. {} means none. A change is applied in place, without restarts.
+    description: "Kubernetes affinity of all pods except the members. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path 'jobAffinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].key' pool; pulumi config set --path 'jobAffinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions[0].operator' Exists."
   commonLabels:
     default: {}
-    description: Additional labels of all objects and pods. PVCs get pvcLabels instead. {} means none. A change restarts one member at a time.
+    description: 'Additional labels of all objects and pods. PVCs get pvcLabels instead. {} means none. A change restarts one member at a time. Example: pulumi config set --path ''commonLabels["example.org/team"]'' platform.'
   helperResources:
     default: {}
-    description: Requests and limits of init containers and Jobs. Omitted values keep their defaults. {} means requests of 50m or 100m CPU and 64Mi to 256Mi memory; memory limits from 128Mi up to etcd's. A change restarts one member at a time.
+    description: "Requests and limits of init containers and Jobs. Omitted values keep their defaults. {} means requests of 50m or 100m CPU and 64Mi to 256Mi memory; memory limits from 128Mi up to etcd's. A change restarts one member at a time. Example: pulumi config set --path helperResources.limits.cpu 2."
   podSecurity:
     default: fixed
     description: "User and group of the pods: fixed (65532), or platform to let a platform such as OpenShift assign them. A change restarts one member at a time."
   pod:
     default: {}
-    description: Partial PodSpec merged last into all pods. Fields that the scripts depend on are refused. {} means none. A change restarts one member at a time.
+    description: "Partial PodSpec merged last into all pods. Fields that the scripts depend on are refused. {} means none. A change restarts one member at a time. Example: pulumi config set --path pod.terminationGracePeriodSeconds 200."
   preflightChecks:
     default: true
     description: Check that the namespace exists, that no other stack owns the cluster, and that Kubernetes admits the pods. A change has no effect on the cluster.
@@ -139,10 +139,10 @@ config:
     description: Confirms that the members give up their volumes for ones with the current storage settings. The preview prints the value. Unset it afterwards. Empty means none. A change replaces one member's volume at a time.
   pvcLabels:
     default: {}
-    description: Labels of the members' PVCs. A recreated PVC gets them with the next rollout. {} means none. A change is applied in place, without restarts.
+    description: 'Labels of the members'' PVCs. A recreated PVC gets them with the next rollout. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path ''pvcLabels["example.org/team"]'' platform.'
   pvcAnnotations:
     default: {}
-    description: Annotations of the members' PVCs, applied like pvcLabels after the volumes were provisioned. {} means none. A change is applied in place, without restarts.
+    description: 'Annotations of the members'' PVCs, applied like pvcLabels after the volumes were provisioned. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path ''pvcAnnotations["example.org/team"]'' platform.'
   deletePvcsOnDestroy:
     default: false
     description: Delete the PVCs and their data when the StatefulSet is deleted. A change is applied in place, without restarts.
@@ -160,10 +160,10 @@ config:
     description: Node port of the client Service, 30000 to 32767. Requires NodePort or LoadBalancer. 0 means chosen by Kubernetes. A change is applied in place.
   serviceAnnotations:
     default: {}
-    description: Annotations of the client Service. {} means none. A change is applied in place.
+    description: 'Annotations of the client Service. {} means none. A change is applied in place. Example: pulumi config set --path ''serviceAnnotations["example.org/team"]'' platform.'
   loadBalancerSourceRanges:
     default: []
-    description: CIDR ranges that may connect to the load balancers. Requires LoadBalancer. [] means any address. A change is applied in place.
+    description: "CIDR ranges that may connect to the load balancers. Requires LoadBalancer. [] means any address. A change is applied in place. Example: pulumi config set --path 'loadBalancerSourceRanges[0]' 192.0.2.0/24; pulumi config set --path clientServiceType LoadBalancer."
   loadBalancerClass:
     default: ""
     description: Load balancer implementation. Requires LoadBalancer. Empty means the Kubernetes cluster's default. A change needs an intermediate pulumi up without a load balancer.
@@ -178,7 +178,7 @@ config:
     description: "Namespaces that may reach the client port. Requires ClusterIP or clientCidrs. [] means any namespace. A change is applied in place. Example: pulumi config set --path 'clientNamespaces[0]' apps."
   clientCidrs:
     default: []
-    description: CIDR ranges that may reach the client port besides clientNamespaces, for clients on the host network or outside. [] means any address, unless clientNamespaces is set. A change is applied in place.
+    description: "CIDR ranges that may reach the client port besides clientNamespaces, for clients on the host network or outside. [] means any address, unless clientNamespaces is set. A change is applied in place. Example: pulumi config set --path 'clientCidrs[0]' 192.0.2.0/24."
   monitoringNamespace:
     default: ""
     description: Namespace that may reach the metrics port, 2381. Empty means none. A change is applied in place.
@@ -187,7 +187,7 @@ config:
     description: "Outgoing connections: open, or restricted to DNS, the members and the API server. A change is applied in place."
   apiServerCidrs:
     default: []
-    description: "CIDR ranges of the Kubernetes API server; pods may reach all their TCP ports. Requires egress: restricted. [] means ports 443 and 6443 on any address. A change is applied in place."
+    description: "CIDR ranges of the Kubernetes API server; pods may reach all their TCP ports. Requires egress: restricted. [] means ports 443 and 6443 on any address. A change is applied in place. Example: pulumi config set --path 'apiServerCidrs[0]' 192.0.2.0/24; pulumi config set --path egress restricted."
   externalHost:
     default: ""
     description: Host name or IP address that external clients connect to. It goes into the certificate. Empty means none. A change is applied in place.
@@ -244,7 +244,7 @@ config:
     description: "With tls: generated: how long the members' and the clients' certificates are valid. Empty means 4y; a stack that is older than this setting keeps 825d. A change is applied in place, without restarts, unless the CA must be reissued because it would expire first."
   tlsCaGenerations:
     default: []
-    description: "With tls: generated: the CA generations. The first signs, and all are trusted. To rotate the CA, apply [1,2], [2,1] and [2] in turn. With cert-manager: one number, which only a TLS migration changes. [] means [1]. A change restarts one member at a time; a step that would break trust between members is refused."
+    description: "With tls: generated: the CA generations. The first signs, and all are trusted. To rotate the CA, apply [1,2], [2,1] and [2] in turn. With cert-manager: one number, which only a TLS migration changes. [] means [1]. A change restarts one member at a time; a step that would break trust between members is refused. Example: pulumi config set --path 'tlsCaGenerations[0]' 1; pulumi config set --path 'tlsCaGenerations[1]' 2."
   tlsMigration:
     default: {}
     description: "The stage and the previous settings while you turn TLS on or change its source. {} means none. A change restarts one member at a time; skipping a stage is refused. Example: pulumi config set --path tlsMigration.stage prepare; pulumi config set --path tlsMigration.from off."
@@ -271,7 +271,7 @@ config:
     description: Adopt a running StatefulSet of the same name, with its data. Auth stays unchanged until you unset this. A change restarts one member at a time; unsetting it enables auth.
   joinExisting:
     default: []
-    description: Client URLs of a running etcd cluster to join instead of bootstrapping. Auth stays unchanged until you unset this. [] means none. A change restarts one member at a time; while it is set, the peer port is open to everyone and pulumi destroy is refused.
+    description: "Client URLs of a running etcd cluster to join instead of bootstrapping. Auth stays unchanged until you unset this. [] means none. A change restarts one member at a time; while it is set, the peer port is open to everyone and pulumi destroy is refused. Example: pulumi config set --path 'joinExisting[0]' 'http://etcd-0.etcd.old.svc:2379'; pulumi config set --path tls off."
   backup:
     default: {}
     description: "Backups on a schedule to an existing volume, s3 or gcs bucket, or azure container. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path backup.schedule '0 * * * *'; pulumi config set --path backup.volume etcd-backups."

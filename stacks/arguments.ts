@@ -2,12 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../components";
-import { errorOf, HIDDEN, type Problem } from "../components/etcd-cluster/settings/values/problem";
-import type { Key } from "../components/etcd-cluster/settings/values/setting";
-import { KEYS } from "../components/etcd-cluster/settings/topics";
-import { omitUndefined } from "../components/etcd-cluster/util/omit-undefined";
-import { normalized } from "../components/etcd-cluster/settings/validation/normalize";
-import { problemsOf } from "../components/etcd-cluster/settings/validation/validate";
+import { HIDDEN, KEYS, normalized, omitUndefined, problemsOf, throwIfAny, type Key, type Problem } from "../components/etcd-cluster/for-stacks";
 import { Project } from "./project";
 
 const isSetting = (key: string): key is Key => KEYS.includes(key as Key);
@@ -34,9 +29,7 @@ export function mergeArguments(
         ),
         ...problemsOf(merged).map(withOwnKeysAdvice),
     ];
-    if (problems.length > 0) {
-        throw errorOf(problems);
-    }
+    throwIfAny(problems);
     return merged;
 }
 

@@ -6,15 +6,7 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import {
-    explicitProviderOf,
-    providerSettingsOf,
-    type ProviderSettings,
-} from "../components/etcd-cluster/update/api/provider-settings";
-import { withHooks } from "../components/etcd-cluster/update/engine/extension";
-import { resourceHook } from "../components/etcd-cluster/util/hooks";
-import { quoted } from "../components/etcd-cluster/util/quoted";
-import { unknownOutput } from "../components/etcd-cluster/util/sdk-internals";
+import { explicitProviderOf, providerSettingsOf, quoted, resourceHook, unknownOutput, withHooks, type ProviderSettings } from "../components/etcd-cluster/for-stacks";
 import { targetOf, type Target } from "./kubeconfig";
 import { PIN_TYPE, type ConfigLayout } from "./records";
 

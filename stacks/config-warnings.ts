@@ -4,7 +4,7 @@ import * as fs from "fs";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../components";
-import { KEYS } from "../components/etcd-cluster/settings/topics";
+import { KEYS } from "../components/etcd-cluster/for-stacks";
 import { Project } from "./project";
 import { conversionWarnings } from "./yaml-conversions";
 

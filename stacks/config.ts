@@ -5,10 +5,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../components";
-import { normalized } from "../components/etcd-cluster/settings/validation/normalize";
-import { integer } from "../components/etcd-cluster/settings/values/scalar-spelling";
-import { EACH_SETTING } from "../components/etcd-cluster/settings/topics";
-import type { AnySetting } from "../components/etcd-cluster/settings/values/setting";
+import { EACH_SETTING, integer, normalized, type AnySetting } from "../components/etcd-cluster/for-stacks";
 import { warnAboutConfig } from "./config-warnings";
 
 const SETTINGS = new Map<string, AnySetting>(EACH_SETTING);

@@ -4,10 +4,7 @@ import * as fs from "fs";
 import type * as pulumi from "@pulumi/pulumi";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../components";
-import type { Key } from "../components/etcd-cluster/settings/values/setting";
-import { SETTINGS } from "../components/etcd-cluster/settings/topics";
-import { explicitProviderOf, providerSettingsOf } from "../components/etcd-cluster/update/api/provider-settings";
-import { known } from "../components/etcd-cluster/util/unresolved";
+import { explicitProviderOf, known, providerSettingsOf, SETTINGS, type Key } from "../components/etcd-cluster/for-stacks";
 import { RESOURCE_NAME, type ConfigLayout, type Description } from "./records";
 
 /**

@@ -6,10 +6,7 @@ import type { V1Pod } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdCluster } from "../components";
-import { membersOf, tryRequest } from "../components/etcd-cluster/update/api/api-server";
-import { connectTo, hasEngine } from "../components/etcd-cluster/update/api/connect";
-import { reportIgnoredRestart } from "../components/etcd-cluster/update/preflight/kubectl-rollout";
-import { REFRESHING_UPDATE } from "../components/etcd-cluster/names";
+import { connectTo, hasEngine, membersOf, REFRESHING_UPDATE, reportIgnoredRestart, tryRequest } from "../components/etcd-cluster/for-stacks";
 
 /** Warns if members are not Ready after the update. Stays silent if the API server does not answer. */
 export function warnIfUnhealthy(cluster: EtcdCluster): void {

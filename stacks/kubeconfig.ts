@@ -9,7 +9,7 @@ import * as path from "path";
 import { createHash, X509Certificate } from "crypto";
 import { isIPv6 } from "net";
 
-import type { ProviderSettings } from "../components/etcd-cluster/update/api/provider-settings";
+import type { ProviderSettings } from "../components/etcd-cluster/for-stacks";
 import { parseYaml } from "./yaml";
 
 export interface Target {

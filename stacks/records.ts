@@ -1,5 +1,5 @@
 /** The records that the stack's program writes for `etcd-cluster`. This file does not load the Pulumi SDK. */
-import type { ProviderSettings } from "../components/etcd-cluster/update/api/provider-settings";
+import type { ProviderSettings } from "../components/etcd-cluster/for-stacks";
 
 /** The component's name in Pulumi. If it followed the `name` setting, a change would create a second cluster instead of failing. */
 export const RESOURCE_NAME = "etcd";

@@ -5,7 +5,7 @@
 import { isMap, isScalar, isSeq, parseDocument, Scalar } from "yaml";
 
 import type { EtcdClusterArgs } from "../components";
-import { EACH_SETTING } from "../components/etcd-cluster/settings/topics";
+import { EACH_SETTING } from "../components/etcd-cluster/for-stacks";
 
 /** `source` is the stack's configuration file, and `args` are the normalized arguments. */
 export function conversionWarnings(source: string, namespace: string, args: EtcdClusterArgs): string[] {

@@ -5,15 +5,13 @@ import type { Readable } from "stream";
 import type { V1Pod } from "@kubernetes/client-node";
 
 import { END, EXIT_NOT_RESTORABLE, type ListedPoint, type ListedWindow } from "../../archiver/protocol";
-import { millisecondsIn } from "../../components/etcd-cluster/settings/values/durations";
-import { ARCHIVER_CONTAINER } from "../../components/etcd-cluster/names";
-import { pointSelector } from "../../components/etcd-cluster/settings/formats/recovery-points";
+import { ARCHIVER_CONTAINER, millisecondsIn, pointSelector } from "../../components/etcd-cluster/for-cli";
 import { endingWithInput } from "../cluster/cluster";
 import { extractError, waitForExit } from "../cluster/kubectl";
 import { createdAt } from "../cluster/pods";
 import { findObject, type Objects, type View } from "../cluster/view";
 import { Refusal, UsageError } from "../support/errors";
-import { printable, log } from "../support/output";
+import { log, printable } from "../support/output";
 
 export const isContinuous = (view: Objects): boolean =>
     findObject(view, "Job", view.cluster.names.replayTemplate) !== undefined;

@@ -1,6 +1,6 @@
 /** The state of the continuous backups, for `status`, `doctor` and `backup list`. */
 import type { ArchiveStatus, ListedWindow } from "../../archiver/protocol";
-import { METRICS_PORT } from "../../components/etcd-cluster/names";
+import { METRICS_PORT } from "../../components/etcd-cluster/for-cli";
 import { extractError } from "../cluster/kubectl";
 import type { ArchiveState, View } from "../cluster/view";
 import { formatAge, printable, table } from "../support/output";

@@ -1,7 +1,7 @@
 /** The check's application: a pod that writes through the client Service, and logs each acknowledged write. */
 import type { V1Pod, V1PodSpec } from "@kubernetes/client-node";
 
-import { CONTAINER, PVC_TEMPLATE } from "../../components/etcd-cluster/names";
+import { CONTAINER, PVC_TEMPLATE } from "../../components/etcd-cluster/for-cli";
 import { ETCDCTL, type Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
 import type { View } from "../cluster/view";

@@ -1,5 +1,5 @@
 /** The certificates' expiry dates. The pods report the mounted certificates, and the Pulumi program publishes the issued ones. */
-import { CURRENT_CA, EXPIRIES, INHERITED_LIFETIME, PREVIOUS_CA } from "../../components/etcd-cluster/names";
+import { CURRENT_CA, EXPIRIES, INHERITED_LIFETIME, PREVIOUS_CA } from "../../components/etcd-cluster/for-cli";
 import { printable } from "../support/output";
 import { findObject, type View } from "./view";
 

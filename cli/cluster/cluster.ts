@@ -1,7 +1,7 @@
 /** Reads and changes the objects of the cluster that a command works on. */
 import type { KubernetesObject, V1Pod } from "@kubernetes/client-node";
 
-import { CONTAINER, namesOf, type Names } from "../../components/etcd-cluster/names";
+import { CONTAINER, namesOf, type Names } from "../../components/etcd-cluster/for-cli";
 import { quoted } from "../support/output";
 import { guarded, succeeding, type Kubectl, type Outcome, type RunOptions } from "./kubectl";
 

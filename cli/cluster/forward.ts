@@ -3,7 +3,7 @@ import type { ChildProcess } from "child_process";
 import { once } from "events";
 import { setTimeout as sleep } from "timers/promises";
 
-import { CLIENT_PORT } from "../../components/etcd-cluster/names";
+import { CLIENT_PORT } from "../../components/etcd-cluster/for-cli";
 import { interruptIfOrphaned } from "../support/orphans";
 import { log } from "../support/output";
 import type { Cluster } from "./cluster";

@@ -10,9 +10,9 @@ import * as os from "os";
 
 import type { V1ConfigMap } from "@kubernetes/client-node";
 
-import { REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
+import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import { Refusal } from "../support/errors";
-import { printable, logOnce } from "../support/output";
+import { logOnce, printable } from "../support/output";
 import type { Cluster } from "./cluster";
 import { succeeding, withGuard } from "./kubectl";
 import type { View } from "./view";

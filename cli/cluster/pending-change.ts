@@ -9,7 +9,7 @@ import type {
     V1StatefulSet,
 } from "@kubernetes/client-node";
 
-import { STAMP } from "../../components/etcd-cluster/names";
+import { STAMP } from "../../components/etcd-cluster/for-cli";
 import type { Cluster } from "./cluster";
 
 export interface PendingChange {

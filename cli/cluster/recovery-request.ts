@@ -8,10 +8,10 @@ import { randomBytes } from "crypto";
 
 import type { V1ConfigMap, V1Job, V1OwnerReference, KubernetesObject } from "@kubernetes/client-node";
 
-import { labelsOf, RECOVER_FROM } from "../../components/etcd-cluster/names";
+import { labelsOf, RECOVER_FROM } from "../../components/etcd-cluster/for-cli";
 import { printable } from "../support/output";
 import { expiresRequests } from "./versions";
-import { clusterTime, jobEndCondition, findObject, type View } from "./view";
+import { clusterTime, findObject, jobEndCondition, type View } from "./view";
 
 export interface Request {
     /** "ORDINAL NONCE" or "ORDINAL NONCE FILE"; see scripts/lib/request.sh. */

@@ -1,8 +1,8 @@
 /** Finds the cluster that a command works on, and pins its context, which another terminal may change meanwhile. */
-import { namesOf } from "../../components/etcd-cluster/names";
+import { namesOf } from "../../components/etcd-cluster/for-cli";
 import { NoCluster, UsageError } from "../support/errors";
 import { Cluster, selectionFlags, type Connection, type Selection, type StackRoute } from "./cluster";
-import { kubectlWith, waitForExit, succeeding, type Kubectl } from "./kubectl";
+import { kubectlWith, succeeding, waitForExit, type Kubectl } from "./kubectl";
 
 interface Search {
     canLoseData?: boolean;

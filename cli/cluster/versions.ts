@@ -1,8 +1,8 @@
 /** What the pods can do, by the version that their scripts' ConfigMap publishes. */
 import type { V1Job, V1PodSpec } from "@kubernetes/client-node";
 
-import { defragmentationLabelsOf, SCRIPTS_VERSION } from "../../components/etcd-cluster/names";
-import { jobEndCondition, findObject, type View } from "./view";
+import { defragmentationLabelsOf, SCRIPTS_VERSION } from "../../components/etcd-cluster/for-cli";
+import { findObject, jobEndCondition, type View } from "./view";
 
 const READS_COMMAND_REQUESTS = 4;
 const TAKES_THE_LOCK = 5;

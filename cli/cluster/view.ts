@@ -2,7 +2,7 @@
 import type * as k8s from "@kubernetes/client-node";
 
 import type { ArchiveStatus } from "../../archiver/protocol";
-import { CONTAINER, ordinalsOf, PVC_TEMPLATE } from "../../components/etcd-cluster/names";
+import { CONTAINER, ordinalsOf, PVC_TEMPLATE } from "../../components/etcd-cluster/for-cli";
 import { NoCluster, UsageError } from "../support/errors";
 import { printable } from "../support/output";
 import type { Cluster } from "./cluster";
@@ -11,7 +11,7 @@ import { readMembership, type Membership } from "./membership";
 import { askOldMembers, type OldMember } from "./old-members";
 import { readPendingChange, type PendingChange } from "./pending-change";
 import { parseReport, REPORT_SCRIPT, type PodReport } from "./pod-report";
-import { isReady, findObstacle } from "./pods";
+import { findObstacle, isReady } from "./pods";
 import { isFence, parseReason, type Code, type Reason } from "./reason";
 
 export interface Member {

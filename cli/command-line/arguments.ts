@@ -1,7 +1,7 @@
 /** The building blocks of the command line. */
 import { InvalidArgumentError, Option, type Command } from "commander";
 
-import { millisecondsIn } from "../../components/etcd-cluster/settings/values/durations";
+import { millisecondsIn } from "../../components/etcd-cluster/for-cli";
 import type { Cluster, Selection } from "../cluster/cluster";
 import { selectCluster } from "../stack/connect";
 

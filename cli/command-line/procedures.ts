@@ -1,9 +1,7 @@
 /** The command line of `rotate` and `migrate`. */
 import { InvalidArgumentError, type Command } from "commander";
 
-import { parseQuantity } from "../../components/etcd-cluster/settings/values/quantity";
-import { choice, size } from "../../components/etcd-cluster/settings/values/scalar-spelling";
-import { EtcdTls } from "../../components/etcd-cluster/settings/types/tls";
+import { choice, EtcdTls, parseQuantity, size } from "../../components/etcd-cluster/for-cli";
 import { perform } from "../commands/procedure";
 import type { Procedure, ProcedureOptions } from "../procedures/procedure";
 import { PASSWORD_ROTATION } from "../procedures/root-password";

@@ -1,5 +1,5 @@
 /** `migrate back`: returns to the old cluster, after `migrate from` or a join with `joinExisting`. */
-import { REFRESHING_UPDATE, selectorOf } from "../../components/etcd-cluster/names";
+import { REFRESHING_UPDATE, selectorOf } from "../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
 import { isOwnMember } from "../cluster/old-members";
@@ -18,7 +18,7 @@ import { locateConfigured, openStack } from "../stack/location";
 import { refuseDependents } from "../stack/refusals";
 import type { Stack } from "../stack/stack";
 import { afterFirstChange, NoCluster, Refusal } from "../support/errors";
-import { quoted, log } from "../support/output";
+import { log, quoted } from "../support/output";
 import { selectForProcedure } from "./procedure";
 
 const LEAVING = [

@@ -6,7 +6,7 @@ import * as fs from "fs";
 
 import type { CoreV1Event, KubernetesObject, V1Pod } from "@kubernetes/client-node";
 
-import { CONTAINER } from "../../components/etcd-cluster/names";
+import { CONTAINER } from "../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../cluster/cluster";
 import { readView } from "../cluster/view";
 import { readWarnings } from "../doctor/diagnose";

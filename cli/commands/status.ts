@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "timers/promises";
 
 import type { V1CronJob } from "@kubernetes/client-node";
 
-import { nextRunOf } from "../../components/etcd-cluster/settings/values/cron";
+import { nextRunOf } from "../../components/etcd-cluster/for-cli";
 import { describeArchive, readArchive } from "../archive/state";
 import { describeResults, NOT_SCHEDULED, type Results } from "../backup/results";
 import { findFirstExpiry } from "../cluster/certificates";
@@ -14,21 +14,10 @@ import { readPendingChange } from "../cluster/pending-change";
 import type { Metrics } from "../cluster/pod-report";
 import { describeRequest, findPendingRequest } from "../cluster/recovery-request";
 import { findReplacement, type Replacement } from "../cluster/replacement";
-import {
-    hasAlarm,
-    findObject,
-    quotaBytes,
-    readView,
-    memberReason,
-    desiredReplicas,
-    rolloutState,
-    type ArchiveState,
-    type Member,
-    type View,
-} from "../cluster/view";
+import { desiredReplicas, findObject, hasAlarm, memberReason, quotaBytes, readView, rolloutState, type ArchiveState, type Member, type View } from "../cluster/view";
 import { overdueFinding } from "../doctor/backups";
 import { EXIT } from "../support/errors";
-import { formatAge, print, printable, formatSize, table, type OutputOptions } from "../support/output";
+import { formatAge, formatSize, print, printable, table, type OutputOptions } from "../support/output";
 
 /** The JSON output, so the field names are public. */
 export interface Status {

@@ -1,5 +1,5 @@
 /** The advice for each reason code. The pods and Kubernetes have already found the cause; this adds the command. */
-import { PVC_TEMPLATE, REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
+import { PVC_TEMPLATE, REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import { quorumSurvives, quorumSurvivesForNow } from "../cluster/evidence";
 import type { Code } from "../cluster/reason";
 import { desiredReplicas, findPvc, type Member, type View } from "../cluster/view";

@@ -1,11 +1,11 @@
 /** The findings about backups. Scheduled ones are checked by their result: the age of the newest verified one. */
 import type { CoreV1Event, V1CronJob, V1Job } from "@kubernetes/client-node";
 
-import { nextRunOf } from "../../components/etcd-cluster/settings/values/cron";
+import { nextRunOf } from "../../components/etcd-cluster/for-cli";
 import { lastBackupFailure } from "../backup/results";
 import type { Cluster } from "../cluster/cluster";
 import { containerStatuses, createdAt } from "../cluster/pods";
-import { jobEndCondition, findObject, podsOfJob, type View } from "../cluster/view";
+import { findObject, jobEndCondition, podsOfJob, type View } from "../cluster/view";
 import { formatAge, printable } from "../support/output";
 import type { Finding } from "./finding";
 

@@ -1,5 +1,5 @@
 /** The findings about certificates. */
-import { PREVIOUS_CA } from "../../components/etcd-cluster/names";
+import { PREVIOUS_CA } from "../../components/etcd-cluster/for-cli";
 import { allExpiries, mountedExpiries, needsRenewal, type Expiry } from "../cluster/certificates";
 import type { View } from "../cluster/view";
 import { formatAge } from "../support/output";

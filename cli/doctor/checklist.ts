@@ -1,11 +1,11 @@
 /** The items of the production checklist that can be seen from the cluster. */
 import type { V1NetworkPolicy } from "@kubernetes/client-node";
 
-import { CLIENT_PORT } from "../../components/etcd-cluster/names";
+import { CLIENT_PORT } from "../../components/etcd-cluster/for-cli";
 import { isContinuous, recordedClusterId } from "../archive/pod";
 import { inheritsLifetime } from "../cluster/certificates";
 import { allContainers } from "../cluster/pods";
-import { findObject, desiredReplicas, memberVariable, type View } from "../cluster/view";
+import { desiredReplicas, findObject, memberVariable, type View } from "../cluster/view";
 import { resumeScheduleCommand } from "./backups";
 import { suggestImages } from "./images";
 

@@ -1,12 +1,12 @@
 /** Lists what is wrong with a cluster. plans/accepted-advice.ts then checks the advice against the plans. */
 import type { CoreV1Event } from "@kubernetes/client-node";
 
-import { REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
+import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import { lastBackupFailure, NOT_SCHEDULED } from "../backup/results";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, isHealthy, isUnseen } from "../cluster/evidence";
 import { findPodFailure, oldestFirst } from "../cluster/pods";
-import { hasAlarm, findObject, desiredReplicas, podsOfJob, rolloutState, type View } from "../cluster/view";
+import { desiredReplicas, findObject, hasAlarm, podsOfJob, rolloutState, type View } from "../cluster/view";
 import { printable } from "../support/output";
 import { archiveFinding, overdueFinding } from "./backups";
 import { dueCertificate, expiredElsewhere, expiredOnMembers } from "./certificates";

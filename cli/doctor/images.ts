@@ -1,7 +1,7 @@
 /** Suggests newer images to a stack that has kept the defaults of an earlier release. */
 import type { V1PodSpec } from "@kubernetes/client-node";
 
-import { DEFAULT_IMAGES, ETCD_REPOSITORY, FORMAT_5_IMAGES } from "../../components/etcd-cluster/settings/formats/default-images";
+import { DEFAULT_IMAGES, ETCD_REPOSITORY, FORMAT_5_IMAGES } from "../../components/etcd-cluster/for-cli";
 import { allContainers } from "../cluster/pods";
 
 export function suggestImages(pods: (V1PodSpec | undefined)[]): string[] {

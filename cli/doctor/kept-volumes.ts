@@ -1,12 +1,7 @@
 /** The advice for the volumes that `pulumi destroy` has kept. */
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 
-import { ordinalsOf, selectorOf } from "../../components/etcd-cluster/names";
-import {
-    confirmationCommand,
-    deletionArguments,
-    keepCommand,
-} from "../../components/etcd-cluster/update/preflight/kept-volume-commands";
+import { confirmationCommand, deletionArguments, keepCommand, ordinalsOf, selectorOf } from "../../components/etcd-cluster/for-cli";
 import { quorumSurvives } from "../cluster/evidence";
 import { keepsVolumes } from "../cluster/versions";
 import { findPvc, memberReason, type Member, type View } from "../cluster/view";

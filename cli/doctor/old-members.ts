@@ -1,5 +1,5 @@
 /** The findings about the members of a cluster that this one has joined or copied. */
-import { RECOVER_FROM } from "../../components/etcd-cluster/names";
+import { RECOVER_FROM } from "../../components/etcd-cluster/for-cli";
 import { COPY_NAME } from "../cluster/old-members";
 import { findObject, joinedUrls, type View } from "../cluster/view";
 import { printable } from "../support/output";

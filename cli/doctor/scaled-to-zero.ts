@@ -1,5 +1,5 @@
 /** The finding about a StatefulSet without replicas. */
-import { ordinalsOf, REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
+import { ordinalsOf, REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import { findPvc, podsOfJob, type View } from "../cluster/view";
 import { SAFE, type Found } from "./finding";
 

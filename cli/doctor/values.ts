@@ -1,8 +1,6 @@
 /** The values in the doctor's commands, so that they can be pasted. A word in capitals remains if the cluster does not show the value. */
 import { formatStamp } from "../../archiver/catalogue/names";
-import { canonicalSize, parseQuantity } from "../../components/etcd-cluster/settings/values/quantity";
-import { STORAGE_SIZE } from "../../components/etcd-cluster/names";
-import { formatMi, memoryFor, volumeSizeFor } from "../../components/etcd-cluster/settings/formats/database-quota";
+import { canonicalSize, formatMi, memoryFor, parseQuantity, STORAGE_SIZE, volumeSizeFor } from "../../components/etcd-cluster/for-cli";
 import { clusterTime, etcdTemplate, quotaBytes, type View } from "../cluster/view";
 import { findSurvivors } from "./quorum";
 

@@ -1,5 +1,5 @@
 /** Chooses between a join and a copy, and refuses a source for which neither is safe. */
-import { TESTED_VERSIONS } from "../../components/etcd-cluster/settings/formats/versions";
+import { TESTED_VERSIONS } from "../../components/etcd-cluster/for-cli";
 import { printable } from "../support/output";
 import { alarmProblems, volumeProblems } from "./chart-changes";
 import { podNames, WITH_CONFIG_KEYS, type Source } from "./source";

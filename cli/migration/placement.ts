@@ -7,7 +7,7 @@ import type {
     V1StatefulSet,
 } from "@kubernetes/client-node";
 
-import { selects } from "../../components/etcd-cluster/util/label-selector";
+import { selects } from "../../components/etcd-cluster/for-cli";
 import { podNames } from "./source";
 
 const NODE = "kubernetes.io/hostname";

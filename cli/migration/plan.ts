@@ -1,10 +1,9 @@
 /** The first plan of `migrate from`: the method, and the settings for the new stack. */
-import { choice, folded } from "../../components/etcd-cluster/settings/values/scalar-spelling";
-import { versionOfImage } from "../../components/etcd-cluster/settings/formats/versions";
+import { choice, folded, versionOfImage } from "../../components/etcd-cluster/for-cli";
 import type { Plan } from "../plans/plan";
 import type { Change } from "../stack/stack";
 import { Refusal } from "../support/errors";
-import { printable, formatSize } from "../support/output";
+import { formatSize, printable } from "../support/output";
 import { minorVersion, reasonToCopy, sourceProblems, type Method } from "./method";
 import type { OwnSettings } from "./own-settings";
 import { deriveFlags, deriveSettings, leftBehind, TEMPORARY_KEYS, type Derived } from "./settings";

@@ -1,7 +1,5 @@
 /** Translates the source's configuration into this program's settings. */
-import { millisecondsIn } from "../../components/etcd-cluster/settings/values/durations";
-import { TESTED_VERSIONS } from "../../components/etcd-cluster/settings/formats/versions";
-import { flagConflicts, flagProblem } from "../../components/etcd-cluster/settings/formats/flags";
+import { flagConflicts, flagProblem, millisecondsIn, TESTED_VERSIONS } from "../../components/etcd-cluster/for-cli";
 import { COPY_NAME, directUrl } from "../cluster/old-members";
 import { allContainers } from "../cluster/pods";
 import { minorVersion, type Method } from "./method";

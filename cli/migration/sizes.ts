@@ -1,8 +1,5 @@
 /** The quota decides how large the new members' volumes and memory limit are. Many charts set one that their volumes cannot hold. */
-import type { EtcdOptions } from "../../components/etcd-cluster/settings/options";
-import { canonicalSize, parseQuantity } from "../../components/etcd-cluster/settings/values/quantity";
-import { size } from "../../components/etcd-cluster/settings/values/scalar-spelling";
-import { formatMi, largestQuota, volumeSizeFor } from "../../components/etcd-cluster/settings/formats/database-quota";
+import { canonicalSize, formatMi, largestQuota, parseQuantity, size, volumeSizeFor, type EtcdOptions } from "../../components/etcd-cluster/for-cli";
 import { formatSize } from "../support/output";
 import type { Method } from "./method";
 import type { OwnSettings } from "./own-settings";

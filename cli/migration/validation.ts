@@ -1,10 +1,5 @@
 /** Validates the settings that the stack will have, with the component's own checks. */
-import type { EtcdOptions } from "../../components/etcd-cluster/settings/options";
-import { formatProblem } from "../../components/etcd-cluster/settings/values/problem";
-import type { PlainArgs } from "../../components/etcd-cluster/settings/values/setting";
-import { KEYS } from "../../components/etcd-cluster/settings/topics";
-import { resolve } from "../../components/etcd-cluster/settings/options/resolve";
-import { problemsOf } from "../../components/etcd-cluster/settings/validation/validate";
+import { formatProblem, KEYS, problemsOf, resolve, type EtcdOptions, type PlainArgs } from "../../components/etcd-cluster/for-cli";
 import { argsOfConfig } from "../../stacks/config";
 import type { OwnSettings } from "./own-settings";
 import type { Derived } from "./settings";

@@ -1,23 +1,14 @@
 /** The plans that replace the cluster's data: `recover` and `restore`. */
-import { REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
+import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import { relativeSelector } from "../archive/pod";
 import { byQuorum, cannotSee, isHealthy, isUnseen } from "../cluster/evidence";
-import {
-    describeRequest,
-    exactPurpose,
-    hasExpired,
-    isCompleted,
-    requestedOrdinal,
-    findPendingRequest,
-    findRequest,
-    type Request,
-} from "../cluster/recovery-request";
+import { describeRequest, exactPurpose, findPendingRequest, findRequest, hasExpired, isCompleted, requestedOrdinal, type Request } from "../cluster/recovery-request";
 import { takesRequests } from "../cluster/versions";
-import { jobEndCondition, hasAlarm, memberAt, findObject, memberReason, type Member, type View } from "../cluster/view";
+import { findObject, hasAlarm, jobEndCondition, memberAt, memberReason, type Member, type View } from "../cluster/view";
 import { expiredOnMembers } from "../doctor/certificates";
 import { diagnose } from "../doctor/diagnose";
 import { otherCluster } from "../doctor/kept-volumes";
-import { isLost, findSurvivors } from "../doctor/quorum";
+import { findSurvivors, isLost } from "../doctor/quorum";
 import { Refusal, UsageError } from "../support/errors";
 import { volumeDeletion, type Plan, type SafetyOptions, type Step } from "./plan";
 import { refusal } from "./repairs";

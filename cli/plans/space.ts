@@ -1,6 +1,5 @@
 /** Whether a restore fits on a member's volume. The pods check that again; see scripts/member/receive.sh. */
-import { parseQuantity } from "../../components/etcd-cluster/settings/values/quantity";
-import { STORAGE_SIZE } from "../../components/etcd-cluster/names";
+import { parseQuantity, STORAGE_SIZE } from "../../components/etcd-cluster/for-cli";
 import { DATA_ROOT, RESERVE_BYTES } from "../cluster/pod-report";
 import type { Member, View } from "../cluster/view";
 import { Refusal } from "../support/errors";

@@ -1,7 +1,7 @@
 /** Reads from the cluster which settings are in effect. */
 import type { V1Job, V1Secret } from "@kubernetes/client-node";
 
-import { PUBLISHED_SETTINGS, REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
+import { PUBLISHED_SETTINGS, REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../cluster/cluster";
 import { jobEndCondition } from "../cluster/view";
 import { Refusal } from "../support/errors";

@@ -1,10 +1,10 @@
 /** Rotates a root password that is in the user's own Secret. That needs no Pulumi: the members watch the Secret. */
 import type { V1Secret } from "@kubernetes/client-node";
 
-import { PASSWORD_KEY } from "../../components/etcd-cluster/names";
+import { PASSWORD_KEY } from "../../components/etcd-cluster/for-cli";
 import { ETCDCTL } from "../cluster/cluster";
 import { isHealthy } from "../cluster/evidence";
-import { readView, memberVariable, type View } from "../cluster/view";
+import { memberVariable, readView, type View } from "../cluster/view";
 import { awaitView } from "../cluster/wait";
 import { carryOut, type Plan, type SafetyOptions } from "../plans/plan";
 import { Refusal } from "../support/errors";

@@ -1,7 +1,7 @@
 /** A change that takes several Pulumi updates. Each step follows from the settings alone, so a procedure continues from anywhere. */
 import { isDeepStrictEqual } from "util";
 
-import type { PublishedSettings } from "../../components/etcd-cluster/resources/rollout/published-settings";
+import type { PublishedSettings } from "../../components/etcd-cluster/for-cli";
 import type { Cluster, Selection } from "../cluster/cluster";
 import type { SafetyOptions } from "../plans/plan";
 import type { Change, Stack } from "../stack/stack";

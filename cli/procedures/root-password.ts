@@ -1,7 +1,7 @@
 /** The steps that rotate a root password that Pulumi manages. The members need both passwords until etcd has the new one. */
 import { randomBytes } from "crypto";
 
-import { COMPONENT_TYPE, PASSWORD_KEY } from "../../components/etcd-cluster/names";
+import { COMPONENT_TYPE, PASSWORD_KEY } from "../../components/etcd-cluster/for-cli";
 import { RESOURCE_NAME } from "../../stacks/records";
 import { readPasswords } from "./applied";
 import type { Procedure } from "./procedure";

@@ -1,6 +1,5 @@
 /** The steps that rotate the CA and an application's login. */
-import { clientSecretName } from "../../components/etcd-cluster/names";
-import { FIRST_CA } from "../../components/etcd-cluster/settings/options/tls-sources";
+import { clientSecretName, FIRST_CA } from "../../components/etcd-cluster/for-cli";
 import { Refusal, UsageError } from "../support/errors";
 import { quoted } from "../support/output";
 import type { Procedure } from "./procedure";

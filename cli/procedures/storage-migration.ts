@@ -1,5 +1,5 @@
 /** The steps that move the members to other volumes. */
-import { confirmationOf, type StorageTarget } from "../../components/etcd-cluster/settings/formats/storage-target";
+import { confirmationOf, type StorageTarget } from "../../components/etcd-cluster/for-cli";
 import { UsageError } from "../support/errors";
 import { quoted } from "../support/output";
 import type { Procedure, Settings } from "./procedure";

@@ -1,5 +1,5 @@
 /** The settings that only some TLS modes accept. Left in the config, they would make the preview refuse a migration's last step. */
-import { requiresTls } from "../../components/etcd-cluster/settings/formats/flags-tls";
+import { requiresTls } from "../../components/etcd-cluster/for-cli";
 import { Refusal } from "../support/errors";
 import type { Settings, Step } from "./procedure";
 

@@ -1,6 +1,5 @@
 /** The steps between two sources of certificates: the old one, prepare, switch, the new one. They work in either direction. */
-import { CONTAINER } from "../../components/etcd-cluster/names";
-import type { EtcdTls, EtcdTlsStage } from "../../components/etcd-cluster/settings/types/tls";
+import { CONTAINER, type EtcdTls, type EtcdTlsStage } from "../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../cluster/cluster";
 import { Refusal, UsageError } from "../support/errors";
 import { quoted } from "../support/output";

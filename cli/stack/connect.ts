@@ -1,7 +1,7 @@
 /** Connects to the cluster that a Pulumi stack has created. */
 import type { V1ConfigMap } from "@kubernetes/client-node";
 
-import { REFRESHING_UPDATE } from "../../components/etcd-cluster/names";
+import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import { isContent } from "../../stacks/kubeconfig";
 import type { Cluster, Selection, StackRoute } from "../cluster/cluster";
 import { findCluster } from "../cluster/select";

@@ -2,12 +2,12 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import type { ProviderSettings } from "../../components/etcd-cluster/update/api/provider-settings";
+import type { ProviderSettings } from "../../components/etcd-cluster/for-cli";
 import { Project } from "../../stacks/project";
 import { DESCRIPTION_FILE, type Description } from "../../stacks/records";
 import type { Selection } from "../cluster/cluster";
 import { NoCluster, Refusal, UsageError } from "../support/errors";
-import { quoted, log } from "../support/output";
+import { log, quoted } from "../support/output";
 import { createPrivateFile } from "../support/private-file";
 import { Stack } from "./stack";
 import { isDefaultProvider, type Place, type Resource, type State } from "./state";

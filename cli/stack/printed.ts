@@ -1,5 +1,5 @@
 /** Adapts the Pulumi commands in a message to one stack. Some messages come from the pods, which do not know the stack. */
-import { OWN_TARGETS } from "../../components/etcd-cluster/names";
+import { OWN_TARGETS } from "../../components/etcd-cluster/for-cli";
 import { quoted } from "../support/output";
 import type { Location } from "./location";
 

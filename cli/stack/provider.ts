@@ -3,7 +3,7 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import type { ProviderSettings } from "../../components/etcd-cluster/update/api/provider-settings";
+import type { ProviderSettings } from "../../components/etcd-cluster/for-cli";
 import { isContent, targetOf, type Target } from "../../stacks/kubeconfig";
 import type { Selection } from "../cluster/cluster";
 import { Refusal } from "../support/errors";

@@ -1,5 +1,5 @@
 /** Finds the etcd clusters in a stack's state, and separates their resources from the program's others. */
-import { COMPONENT_TYPE, namesOf, OWN_URNS } from "../../components/etcd-cluster/names";
+import { COMPONENT_TYPE, namesOf, OWN_URNS } from "../../components/etcd-cluster/for-cli";
 import { PIN_TYPE, RESOURCE_NAME, type ConfigLayout } from "../../stacks/records";
 import { quoted } from "../support/output";
 

@@ -47,4 +47,4 @@ export function formatAge(seconds: number): string {
     return `${Math.max(0, Math.floor(seconds / length))} ${unit}`;
 }
 
-export { quoted } from "../../components/etcd-cluster/util/quoted";
+export { quoted } from "../../components/etcd-cluster/for-cli";

@@ -1,41 +1,42 @@
-/** The EtcdCluster component. Each feature registers its resources in its own directory; the pods run scripts/. */
+/** The EtcdCluster component. It checks settings/, guards the update with update/, and registers resources/. The pods run scripts/. */
 import * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdClientOutputs, EtcdClusterArgs } from "./settings/types";
+import { COMPONENT_TYPE, namesOf } from "./names";
 import { backupLocation, registerBackups, registerBackupSchedule, registerRestore } from "./resources/backup";
 import { registerClients } from "./resources/clients";
-import { input, resolved, type Options } from "./settings/options";
 import { registerCredentials } from "./resources/credentials";
 import { registerDefragmentation } from "./resources/defrag";
-import { registerDefaultImages } from "./settings/options/images";
 import { registerPrerequisites, registerStatefulSet } from "./resources/members";
 import { registerMonitoring } from "./resources/monitoring";
-import { COMPONENT_TYPE, namesOf } from "./names";
 import { registerEndpoints } from "./resources/network/endpoints";
-import { preflight } from "./update/preflight";
-import { warnIfRendering } from "./update/api/provider-settings";
-import { Resumption } from "./update/resume";
 import { registerRecoveryRequest } from "./resources/recovery/request";
 import { registerReplacement } from "./resources/replace";
 import { registerRollout } from "./resources/rollout";
-import { watchDryRuns } from "./update/engine/applied";
-import { trackChildren } from "./update/engine/children";
 import type { After, Context } from "./resources/shared/context";
-import { extended } from "./update/engine/extension";
-import { isFirstUpdate, watchHistory } from "./update/engine/history";
-import { PROTECTION } from "./resources/shared/protection";
+import { registerDefaultImages } from "./resources/shared/default-images";
 import { rootPasswordSecretName } from "./resources/shared/secret";
 import { registerStorageMigration } from "./resources/storage";
 import { registerExpiries } from "./resources/tls/expiries";
 import { registerGeneratedCertificates } from "./resources/tls/generated-certificates";
 import { registerSecretCheck } from "./resources/tls/secret-check";
-import { isUnresolved } from "./util/unresolved";
-import { awaitArguments, checkedArguments } from "./update/arguments/awaited";
-import { changeGuards, frozenInputs } from "./update/guards";
-import { normalized } from "./settings/validation/normalize";
+import { input, resolved, type Options } from "./settings/options";
 import { optionsFrom } from "./settings/options/resolve";
-import { validate } from "./settings/validation/validate";
+import type { EtcdClientOutputs, EtcdClusterArgs } from "./settings/types";
+import { normalized } from "./settings/validation/normalize";
+import { warnIfRendering } from "./update/api/provider-settings";
+import { awaitArguments, checkedArguments, validate } from "./update/arguments/awaited";
 import { logWarnings } from "./update/arguments/warnings";
+import { watchDryRuns } from "./update/engine/applied";
+import { PROTECTION, trackChildren } from "./update/engine/children";
+import { extended } from "./update/engine/extension";
+import { isFirstUpdate, watchHistory } from "./update/engine/history";
+import { changeGuards, frozenInputs } from "./update/guards";
+import { patches } from "./update/patches";
+import { preflight } from "./update/preflight";
+import { hasMigrated } from "./update/preflight/replacement";
+import { leavesWorkingStore } from "./update/preflight/store-change";
+import { Resumption } from "./update/resume";
+import { isUnresolved } from "./util/unresolved";
 
 /**
  * A highly available etcd cluster on Kubernetes: a StatefulSet with its Services, RBAC, disruption budget, network
@@ -106,6 +107,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
             children,
             dryRuns,
             resumption.creations,
+            patches(name, () => context),
             preflight(name, () => context),
             resumption.updates,
             PROTECTION,
@@ -123,6 +125,8 @@ export class EtcdCluster extends pulumi.ComponentResource {
             ),
             applied: dryRuns.applied,
             secrets,
+            hasMigrated: () => hasMigrated(context),
+            leavesWorkingStore: () => leavesWorkingStore(context),
         };
         // A message about a component that is then refused would block all later ones in an Automation API process.
         void context.history.then(() => {
@@ -137,7 +141,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const certificates = registerGeneratedCertificates(context);
         const generated = { credentials, recovery, certificates };
 
-        // The stages are described in shared/context.ts.
+        // The stages are described in resources/shared/context.ts.
         const { prepared, ...members } = registerPrerequisites(context, generated);
         const endpoints = registerEndpoints(context, { prepared });
         const clients = registerClients(context, endpoints, certificates);

@@ -22,20 +22,20 @@ export const RECOVER_FROM = "etcd-cluster/recover-from";
 export const RECORDED_STATE = "etcd-cluster/cluster-state";
 /** The annotation of a migrated PVC template. scripts/migration/check-storage.sh reads it by name. */
 export const STORAGE_MIGRATION = "etcd-cluster/storage-migration";
-/** The annotation of the rollout Job; see rollout/published-settings.ts. */
+/** The annotation of the rollout Job; see resources/rollout/published-settings.ts. */
 export const PUBLISHED_SETTINGS = "etcd-cluster/settings";
-/** The annotation that marks a StatefulSet's second revision of one template; see preflight/kubectl-rollout.ts. */
+/** The annotation that marks a StatefulSet's second revision of one template; see update/patches/revision-stamp.ts. */
 export const STAMP = "etcd-cluster/stamped-generation";
 /** The desired volume size after a resize. The scripts in scripts/lib/ read this annotation by name. */
 export const STORAGE_SIZE = "etcd-cluster/storage-size";
 /** The annotation of a scripts ConfigMap from which `etcd-cluster` learns what the pods can do; see cli/cluster/versions.ts. */
 export const SCRIPTS_VERSION = "etcd-cluster/scripts-version";
-/** The StatefulSet's annotation with the URN of its component; see preflight/owner.ts. */
+/** The StatefulSet's annotation with the URN of its component; see update/preflight/owner.ts. */
 export const OWNER = "etcd-cluster/owner";
 
 export const CURRENT_CA = "the CA";
 
-/** The keys of the ConfigMap of tls/expiries.ts, and the one certificate there that may expire without harm. */
+/** The keys of the ConfigMap of resources/tls/expiries.ts, and the one certificate there that may expire without harm. */
 export const [EXPIRIES, INHERITED_LIFETIME, PREVIOUS_CA] = [
     "expiries",
     "inherited-lifetime",

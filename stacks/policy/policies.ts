@@ -2,18 +2,8 @@
 import type { ResourceValidationArgs, ResourceValidationPolicy, StackValidationPolicy } from "@pulumi/policy";
 import * as pulumi from "@pulumi/pulumi";
 
-import { isRestricted } from "../../components/etcd-cluster/settings/checks/load-balancer";
-import {
-    containersOf,
-    covers,
-    hasVariable,
-    isDisruptionBudget,
-    isStatefulSet,
-    backsUp,
-    workloadOf,
-    type LoadBalancerService,
-    type Properties,
-} from "./pods";
+import { isRestricted } from "../../components/etcd-cluster/for-stacks";
+import { backsUp, containersOf, covers, hasVariable, isDisruptionBudget, isStatefulSet, workloadOf, type LoadBalancerService, type Properties } from "./pods";
 
 const SECRET_NAME =
     /password|passwd|passphrase|(^|[-_])pass$|secret|token|credential|(api|private|access|jwt)[-_]?key/i;

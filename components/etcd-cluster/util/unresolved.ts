@@ -1,8 +1,10 @@
-/** Helpers for unresolved values: Outputs and Promises, whose content is known only while the engine runs. */
-import * as pulumi from "@pulumi/pulumi";
+/**
+ * Helpers for unresolved values: Outputs and Promises, whose content is known only while the engine runs. The command
+ * `etcd-cluster` loads this file with the settings, so only an actual Output may load the Pulumi SDK, which takes seconds.
+ */
+import type * as pulumi from "@pulumi/pulumi";
+import { createRequire } from "module";
 
-import { stringsIn } from "./redact";
-import { isKnown } from "./sdk-internals";
 
 /** The type without Outputs and Promises, at any depth. */
 export type Plain<T> = T extends pulumi.OutputInstance<unknown> | Promise<unknown>
@@ -11,8 +13,11 @@ export type Plain<T> = T extends pulumi.OutputInstance<unknown> | Promise<unknow
       ? { [K in keyof T]: Plain<T[K]> }
       : T;
 
+const loadSdk = () => createRequire(__filename)("@pulumi/pulumi") as typeof pulumi;
+
+/** The SDK marks an Output with this field, so that other copies of the SDK recognize it. */
 export const isOutputOrPromise = (value: unknown): boolean =>
-    pulumi.Output.isInstance(value) || value instanceof Promise;
+    (value as { __pulumiOutput?: unknown } | undefined)?.__pulumiOutput === true || value instanceof Promise;
 
 /** Whether the value is an Output or a Promise, or contains one. */
 export function isUnresolved(value: unknown, seen = new Set<unknown>()): boolean {
@@ -28,41 +33,4 @@ export function isUnresolved(value: unknown, seen = new Set<unknown>()): boolean
 
 /** Applies `compute` to the input. The result is an Output only if the input is unresolved. */
 export const derive = <T, U>(input: T, compute: (value: pulumi.Unwrap<T>) => U): U | pulumi.Output<U> =>
-    isUnresolved(input) ? pulumi.output(input).apply(compute) : compute(input as pulumi.Unwrap<T>);
-
-/** Waits for a value. Returns an Output if the value is unknown, as it can be during a preview. */
-export async function awaitValue(value: unknown): Promise<{ value: unknown; secret: boolean }> {
-    const output: pulumi.Output<unknown> = pulumi.output(value);
-    const found = (await isKnown(output)) ? await new Promise((resolve) => output.apply(resolve)) : output;
-    return { value: found, secret: await pulumi.isSecret(output) };
-}
-
-/** The value without Outputs, or undefined if any part of it is unknown. */
-export async function known<T>(input: unknown): Promise<T | undefined> {
-    const { value } = await awaitValue(input);
-    return isUnresolved(value) ? undefined : (value as T);
-}
-
-/** Outside a preview, an output is unknown only if the engine has skipped its resource. */
-export const isUnknownInUpdate = async (output: pulumi.Output<unknown>): Promise<boolean> =>
-    !pulumi.runtime.isDryRun() && pulumi.Output.isInstance((await awaitValue(output)).value);
-
-/**
- * Resolves Outputs, including secrets, for comparison only. A value that the preview does not know is taken from `fallback`; the
- * update compares it again. The strings in secrets are added to `secrets`.
- */
-export async function unwrap(
-    inputs: Record<string, unknown>,
-    fallback: Record<string, unknown> = {},
-    secrets: string[] = [],
-): Promise<Record<string, unknown>> {
-    const entries = Object.entries(inputs).map(async ([key, value]): Promise<[string, unknown]> => {
-        const { value: found, secret } = await awaitValue(value);
-        const known = pulumi.Output.isInstance(found) ? fallback[key] : found;
-        if (secret) {
-            secrets.push(...stringsIn(known));
-        }
-        return [key, known];
-    });
-    return Object.fromEntries(await Promise.all(entries));
-}
+    isUnresolved(input) ? loadSdk().output(input).apply(compute) : compute(input as pulumi.Unwrap<T>);

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "util";
 import type { Key, PlainArgs } from "../../../components/etcd-cluster/settings/values/setting";
 import { KEYS } from "../../../components/etcd-cluster/settings/topics";
 import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
-import { VALUES } from "./values";
+import { valuesOf } from "./values";
 
 /** `from` and `to` have the same keys. An undefined value means that the setting must be unset. */
 export interface Change {
@@ -17,7 +17,7 @@ export interface Change {
 const isValid = (args: PlainArgs) => problemsOf(args).length === 0;
 
 function changesOf(key: Key): Change[] {
-    const { values, needs = {} } = VALUES[key];
+    const { values, needs = {} } = valuesOf(key);
     const given = values.map((value): PlainArgs => ({ ...needs, [key]: value }));
     if (given.length === 0) {
         return [];

@@ -1,5 +1,4 @@
-// Every setting that adapts the pods and objects to a platform. The unit and end-to-end tests share this list, and a
-// unit test checks that it is complete.
+// The settings that adapt the pods and objects to a platform, for the unit and end-to-end tests.
 import type { EtcdClusterArgs } from "../../../components";
 
 /** A UID from the kind of range that OpenShift assigns to a namespace. */

@@ -2,7 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../../components";
-import type { Recorded } from "../../../components/etcd-cluster/update/guards/guard";
+import type { Recorded } from "../../../components/etcd-cluster/resources/shared/context";
 import { frozenInputs, refusals, refuseFrozenChanges } from "../../../components/etcd-cluster/update/guards";
 import { warningsDuring } from "./mocks";
 import { validated } from "./validation";

@@ -1,6 +1,7 @@
 // Turns parts of plain arguments into Outputs, and has arguments that together use every setting that accepts one.
 import { EACH_SETTING } from "../../../components/etcd-cluster/settings/topics";
 import type { PlainArgs } from "../../../components/etcd-cluster/settings/values/setting";
+import { examplesOf } from "../../../tools/codegen/settings/examples";
 import { ALL_POD_SETTINGS } from "./all-pod-settings";
 import { CONFIGURATIONS, ROLLBACK } from "./configurations";
 
@@ -128,3 +129,10 @@ export const FULL_ARGUMENTS = {
         backup: { schedule: "@daily", gcs: { bucket: "hush-bucket", secret: "hush-keys" } },
     },
 } satisfies Record<string, PlainArgs>;
+
+const USED = new Set(Object.values(FULL_ARGUMENTS).flatMap(Object.keys));
+
+/** For each other setting that accepts an Output, arguments with its first example. */
+export const EXAMPLE_ARGUMENTS = EACH_SETTING.filter(([key, { plain }]) => plain === undefined && !USED.has(key)).map(
+    ([key, setting]): [string, PlainArgs] => [key, { ...setting.needs, [key]: examplesOf(setting)[0] }],
+);

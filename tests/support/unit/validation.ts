@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../../components";
 import type { EtcdOptions } from "../../../components/etcd-cluster/settings/options";
-import { validate } from "../../../components/etcd-cluster/settings/validation/validate";
+import { validate } from "../../../components/etcd-cluster/update/arguments/awaited";
 import { logWarnings } from "../../../components/etcd-cluster/update/arguments/warnings";
 import { optionsOf } from "./options";
 

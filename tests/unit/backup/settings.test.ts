@@ -6,13 +6,13 @@ import * as pulumi from "@pulumi/pulumi";
 import type { EtcdClusterArgs } from "../../../components";
 import { backupLocation } from "../../../components/etcd-cluster/resources/backup";
 import { storeEnvironment } from "../../../components/etcd-cluster/resources/backup/store";
-import { errorOf } from "../../../components/etcd-cluster/settings/values/problem";
 import { requestedBackup } from "../../../components/etcd-cluster/settings/formats/recovery-points";
 import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
+import { formatProblems } from "../../../components/etcd-cluster/settings/values/problem";
 import { clusterArgs } from "../../../stacks/config";
 import { BACKUP_NAME, ROLLBACK } from "../../support/unit/configurations";
-import { validated } from "../../support/unit/validation";
 import { optionsOf } from "../../support/unit/options";
+import { validated } from "../../support/unit/validation";
 
 const S3 = { bucket: "bucket", region: "eu-west-1" };
 const KEYS = { s3: { ...S3, secret: "keys" } };
@@ -20,8 +20,7 @@ const withBackup = (backup: object): EtcdClusterArgs => ({ backup: { schedule: "
 
 /** One line per problem, as the user reads it. */
 const messages = (args: EtcdClusterArgs) =>
-    errorOf(problemsOf(args))
-        .message.split("\n")
+    formatProblems(problemsOf(args)).split("\n")
         .slice(1, -1)
         .map((line) => line.trim());
 

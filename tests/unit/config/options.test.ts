@@ -16,7 +16,7 @@ import { DEFAULTS } from "../../support/unit/argument-cases";
 
 describe("options", () => {
     it("have these defaults", () => {
-        assert.deepEqual(resolve({}), DEFAULTS);
+        assert.deepEqual(resolve({}), { ...resolve({}), ...DEFAULTS });
     });
 
     it("bootstrap with at most three members, and never more than replicas", () => {

@@ -9,19 +9,19 @@ import utils = require("@pulumi/pulumi/utils");
 import * as fc from "fast-check";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
-import type { PlainArgs } from "../../../components/etcd-cluster/settings/values/setting";
 import { EACH_SETTING } from "../../../components/etcd-cluster/settings/topics";
+import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
+import type { PlainArgs } from "../../../components/etcd-cluster/settings/values/setting";
+import { awaitArguments } from "../../../components/etcd-cluster/update/arguments/awaited";
+import { awaitValue } from "../../../components/etcd-cluster/util/awaiting";
 import { stringsIn } from "../../../components/etcd-cluster/util/redact";
 import { unknownOutput } from "../../../components/etcd-cluster/util/sdk-internals";
-import { awaitValue } from "../../../components/etcd-cluster/util/unresolved";
-import { awaitArguments } from "../../../components/etcd-cluster/update/arguments/awaited";
-import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { plausibleArgs, SEED } from "../../support/unit/arbitrary-args";
 import { mockEngine, settled, warningsDuring, type Registered } from "../../support/unit/mocks";
-import { FULL_ARGUMENTS, MARK, wrapped, type Wrap } from "../../support/unit/outputs";
+import { EXAMPLE_ARGUMENTS, FULL_ARGUMENTS, MARK, wrapped, type Wrap } from "../../support/unit/outputs";
 
 const RUNS = 10;
-const FULL = Object.entries<PlainArgs>(FULL_ARGUMENTS);
+const FULL = [...Object.entries<PlainArgs>(FULL_ARGUMENTS), ...EXAMPLE_ARGUMENTS];
 const OUTPUTS = [
     ...["endpoint", "endpoints", "caCert", "externalEndpoint", "externalEndpoints", "rootPasswordSecret"],
     ...["rootPassword", "initialClusterToken", "version", "backups", "statefulSet", "namespace"],

@@ -15,7 +15,7 @@ interface Schema {
         string,
         { inputProperties: Record<string, Property>; requiredInputs: string[]; properties: object }
     >;
-    types: Record<string, { enum?: { value: string }[] }>;
+    types: Record<string, Property & { enum?: { value: string }[]; properties?: Record<string, Property> }>;
 }
 
 const schema = JSON.parse(fs.readFileSync(path.join(__dirname, "../../../components/schema.json"), "utf8")) as Schema;
@@ -25,7 +25,7 @@ describe("the schema that Pulumi infers", () => {
 
     it("has every argument, with its description and what a change does", () => {
         const { inputProperties: inputs, requiredInputs, properties } = component;
-        assert.deepEqual(Object.keys(inputs), KEYS, "in the order of features.ts");
+        assert.deepEqual(Object.keys(inputs), KEYS, "in the order of the declarations");
         assert.deepEqual(requiredInputs, []);
         for (const [key, { description = "" }] of Object.entries(inputs)) {
             assert.match(description, /(^|\s)Changing it /, key);
@@ -40,6 +40,14 @@ describe("the schema that Pulumi infers", () => {
             );
         }
         assert.ok(Object.values(properties).length >= 10);
+    });
+
+    it("describes each type of its own and its fields, which the inference drops if their file is imported too late", () => {
+        const parts = Object.entries(schema.types).flatMap(([name, type]): [string, Property][] => [
+            [name, type],
+            ...Object.entries(type.properties ?? {}),
+        ]);
+        assert.deepEqual(parts.filter(([, { description }]) => !description).map(([name]) => name), []);
     });
 
     it("has the values of the enums", () => {

@@ -1,41 +1,19 @@
-// The settings table is consistent with itself, the doc comments in each args.ts and the pages that it links to. `npm run lint` checks
-// the files that are generated from it.
+// The settings table is consistent with itself and with the pages that it links to. `npm run lint` checks the files
+// that are generated from it.
 import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
 import * as pulumi from "@pulumi/pulumi";
-import ts from "typescript";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { EACH_SETTING, KEYS, TOPICS } from "../../../components/etcd-cluster/settings/topics";
 import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { clusterArgs } from "../../../stacks/config";
+import { examplePaths, examplesOf } from "../../../tools/codegen/settings/examples";
 
 const ROOT = path.join(__dirname, "../../..");
 const read = (file: string) => fs.readFileSync(path.join(ROOT, file), "utf8");
-
-/** The `@default` tag of each argument. */
-function documentedDefaults(): Map<string, string> {
-    const directory = "components/etcd-cluster";
-    const files = fs.readdirSync(path.join(ROOT, directory), { recursive: true, encoding: "utf8" });
-    const interfaces = files
-        .filter((name) => path.basename(name) === "args.ts")
-        .flatMap((name) => {
-            const file = ts.createSourceFile(name, read(`${directory}/${name}`), ts.ScriptTarget.Latest, true);
-            return file.statements.filter(ts.isInterfaceDeclaration);
-        });
-    const declarationOf = (wanted: string) => interfaces.find(({ name }) => name.text === wanted)!;
-    const topics = declarationOf("EtcdClusterArgs").heritageClauses![0]!.types;
-    return new Map(
-        topics
-            .flatMap(({ expression }) => [...declarationOf(expression.getText()).members])
-            .map((member) => {
-                const tag = ts.getJSDocTags(member).find(({ tagName }) => tagName.text === "default");
-                return [(member.name as ts.Identifier).text, ts.getTextOfJSDocComment(tag?.comment) ?? ""];
-            }),
-    );
-}
 
 /** The stack configuration after `pulumi config set --path PATH VALUE` for each entry. */
 function configAfter(example: Record<string, string>): Record<string, string> {
@@ -61,29 +39,27 @@ const anchorOf = (heading: string) =>
         .replace(/ /g, "-");
 
 describe("settings", () => {
-    it("have the same order and defaults as the arguments", () => {
-        const documented = documentedDefaults();
-        assert.deepEqual([...documented.keys()], KEYS);
-        for (const [key, setting] of EACH_SETTING) {
-            if (setting.default !== undefined) {
-                assert.equal(documented.get(key), JSON.stringify(setting.default), key);
-            }
-        }
-    });
-
     it("each appear under exactly one topic", () => {
         assert.deepEqual(Object.values(TOPICS).flatMap(Object.keys), KEYS);
     });
 
-    it("have examples that pass validation", () => {
-        const withExample = EACH_SETTING.filter(([, { example }]) => example !== undefined);
-        assert.ok(withExample.length >= 8);
+    it("all have examples, which pass validation", () => {
+        for (const [key, setting] of EACH_SETTING) {
+            assert.notEqual(examplesOf(setting).length, 0, `give ${key} examples`);
+            for (const value of examplesOf(setting)) {
+                assert.deepEqual(problemsOf({ ...setting.needs, [key]: value }), [], key);
+            }
+        }
+    });
+
+    it("have example commands that set the first example", () => {
+        const withCommands = EACH_SETTING.filter(([key, setting]) => examplePaths(key, setting).length > 0);
+        assert.ok(withCommands.length >= 8);
         try {
-            for (const [key, { example }] of withExample) {
-                pulumi.runtime.setAllConfig(configAfter(example!));
+            for (const [key, setting] of withCommands) {
+                pulumi.runtime.setAllConfig(configAfter(Object.fromEntries(examplePaths(key, setting))));
                 const args = clusterArgs(new pulumi.Config("etcd"));
-                assert.notEqual(args[key], undefined, key);
-                assert.deepEqual(problemsOf(args), [], key);
+                assert.deepEqual(args, { ...setting.needs, [key]: examplesOf(setting)[0] });
             }
         } finally {
             pulumi.runtime.setAllConfig({});

@@ -5,9 +5,9 @@ import * as pulumi from "@pulumi/pulumi";
 import * as fc from "fast-check";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { KEYS, SETTINGS } from "../../../components/etcd-cluster/settings/topics";
-import { awaitArguments } from "../../../components/etcd-cluster/update/arguments/awaited";
-import { problemsOf, validate } from "../../../components/etcd-cluster/settings/validation/validate";
+import { SETTINGS } from "../../../components/etcd-cluster/settings/topics";
+import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
+import { awaitArguments, validate } from "../../../components/etcd-cluster/update/arguments/awaited";
 import { CASES, HOSTILE } from "../../support/unit/argument-cases";
 
 /** Valid alone, but it can push a member's host name over 253 characters. */
@@ -28,14 +28,6 @@ const BY_CERTIFICATE: EtcdClusterArgs["clients"] = { a: { admin: true, login: "c
 const ELSEWHERE: EtcdClusterArgs["clients"] = { a: { admin: true, namespace: "shop" } };
 
 describe("validation", () => {
-    it("has valid, wrongly typed and out-of-range cases for every argument", () => {
-        assert.deepEqual(Object.keys(CASES).sort(), [...KEYS].sort());
-        for (const [key, { good, together = [], type, range }] of Object.entries(CASES)) {
-            assert.ok(good.length + together.length > 0, key);
-            assert.ok(type.length > 0 && range.length > 0, key);
-        }
-    });
-
     for (const [key, { good, type, range, carry = (text: string) => [text], harmless = [] }] of Object.entries(CASES)) {
         it(`accepts valid values of ${key} and refuses invalid ones`, () => {
             for (const value of good) {

@@ -3,12 +3,15 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { CHECKOUT } from "../../support/paths";
+import { argumentTypes, TYPES_DIRECTORY } from "./argument-types";
 import { commandsPage } from "./commands-page";
 import { configurationPage } from "./configuration-page";
 import { pulumiYaml } from "./pulumi-yaml";
 import { schema } from "./schema";
 
+/** The types come first, because the schema is inferred from them. */
 const FILES: Record<string, (text: string) => string | Promise<string>> = {
+    [`${TYPES_DIRECTORY}/index.ts`]: argumentTypes,
     "Pulumi.yaml": pulumiYaml,
     "docs/configuration.md": configurationPage,
     "docs/commands.md": commandsPage,

@@ -17,7 +17,7 @@ export function pulumiYaml(text: string): Promise<string> {
         key,
         {
             default: structuredClone(valueOf(setting)),
-            description: plain(descriptionOf(setting)),
+            description: plain(descriptionOf(key, setting)),
         },
     ]);
     document.set("config", document.createNode(Object.fromEntries(block)));
@@ -42,14 +42,15 @@ function valueOf({ kind, ...setting }: AnySetting): unknown {
     }
 }
 
-function descriptionOf(setting: AnySetting): string {
+function descriptionOf(key: string, setting: AnySetting): string {
+    const commands = exampleCommands(key, setting);
     const value = valueOf(setting);
     const unset = value === "" ? "Empty" : JSON.stringify(value);
     return [
         setting.description,
         ...(setting.default === undefined ? [`${unset} means ${setting.defaultText}`] : []),
         `A change ${setting.change}`,
-        ...(setting.example ? [`Example: ${exampleCommands(setting).join("; ")}`] : []),
+        ...(commands.length > 0 ? [`Example: ${commands.join("; ")}`] : []),
     ]
         .map((sentence) => `${sentence}.`)
         .join(" ");

@@ -5,9 +5,9 @@
  */
 import type * as k8s from "@pulumi/kubernetes";
 
+import { withDefaultResources } from "../../settings/formats/resources";
 import type { Options } from "../../settings/options";
 import { RESTRICTED, SMALL, USER } from "../pods/pod";
-import { withDefaultResources } from "../../settings/formats/resources";
 import { DATA } from "../pods/volumes";
 
 export function ownershipContainers(

@@ -5,8 +5,8 @@ import type * as esbuild from "esbuild";
 import { createRequire } from "module";
 import * as path from "path";
 
-import type { Options } from "../../settings/options";
 import { scriptsName } from "../../names";
+import type { Options } from "../../settings/options";
 import type { Context } from "../shared/context";
 import { hashOf, scriptsConfigMap, scriptsVolume, type Scripts } from "../shared/scripts";
 

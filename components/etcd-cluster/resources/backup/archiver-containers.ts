@@ -3,8 +3,8 @@ import type * as k8s from "@pulumi/kubernetes";
 
 import { initContainers, scriptCommand } from "../pods/pod";
 import type { Variables } from "../pods/variables";
-import { etcdImageContainer, storeContainer, type RestoringOptions } from "./store-pod";
 import { PROGRAM_MOUNT } from "./archiver-bundle";
+import { etcdImageContainer, storeContainer, type RestoringOptions } from "./store-pod";
 
 type Container = k8s.types.input.core.v1.Container;
 

@@ -2,17 +2,9 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import {
-    backupAccount,
-    RESTORING_KEYS,
-    storePod,
-    withBackup,
-    withWorkSpace,
-    type RestoringOptions,
-} from "./store-pod";
+import { ARCHIVER_CONTAINER, archiverLabelsOf, labelsOf, METRICS_PORT, namesOf } from "../../names";
 import { input, isSet, type Options } from "../../settings/options";
 import { millisecondsIn } from "../../settings/values/durations";
-import { ARCHIVER_CONTAINER, archiverLabelsOf, labelsOf, METRICS_PORT, namesOf } from "../../names";
 import { scriptEnvironment } from "../pods/pod";
 import { variables } from "../pods/variables";
 import { TOKEN_MOUNT, tokenVolume } from "../pods/volumes";
@@ -21,6 +13,7 @@ import { FORCED, metadata, NOT_AWAITED } from "../shared/metadata";
 import { ingressRule, namespacePeers } from "../shared/network-policy";
 import { programVolume } from "./archiver-bundle";
 import { courier, programContainer, programTools } from "./archiver-containers";
+import { backupAccount, RESTORING_KEYS, storePod, withBackup, withWorkSpace, type RestoringOptions } from "./store-pod";
 
 /** Beside a backup's work space: the verified copy, and the segments that wait during an outage of the store. */
 const extraMebibytes = ({ quotaBackendBytes }: RestoringOptions): number =>

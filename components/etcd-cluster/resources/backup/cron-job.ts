@@ -6,23 +6,14 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import { shortestInterval } from "../../settings/values/cron";
-import type { Options } from "../../settings/options";
 import { namesOf } from "../../names";
+import type { Backup } from "../../settings/formats/backup";
+import type { Options } from "../../settings/options";
+import { shortestInterval } from "../../settings/values/cron";
 import { cronJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment } from "../pods/pod";
 import { variables, type Variables } from "../pods/variables";
-import type { Backup } from "../../settings/formats/backup";
-import {
-    backupAccount,
-    etcdImageContainer,
-    RESTORING_KEYS,
-    storeContainer,
-    storePod,
-    withBackup,
-    withWorkSpace,
-    type RestoringOptions,
-} from "./store-pod";
+import { backupAccount, etcdImageContainer, RESTORING_KEYS, storeContainer, storePod, withBackup, withWorkSpace, type RestoringOptions } from "./store-pod";
 
 type Container = k8s.types.input.core.v1.Container;
 

@@ -9,13 +9,13 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { resolved, type Options } from "../../settings/options";
 import { namesOf } from "../../names";
+import { resolved, type Options } from "../../settings/options";
+import { derive } from "../../util/unresolved";
 import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
 import { awaitedJob, backgroundJob } from "../pods/jobs";
 import { jobEnvironment, scriptEnvironment } from "../pods/pod";
 import { migrationVariables } from "../storage/jobs";
-import { derive } from "../../util/unresolved";
 import { backupPod } from "./cron-job";
 import { RESTORING_KEYS, volumeJobVariables, withBackup } from "./store-pod";
 

@@ -1,8 +1,8 @@
 /** With `egress: restricted`, lets the backup pods reach the agent on their node that hands out cloud credentials. */
 import type * as k8s from "@pulumi/kubernetes";
 
-import type { Options } from "../../settings/options";
 import { backupLabelsOf, namesOf } from "../../names";
+import type { Options } from "../../settings/options";
 import { metadata } from "../shared/metadata";
 import { addressPeers, portsOf } from "../shared/network-policy";
 

@@ -2,8 +2,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { isSet, type Options } from "../../settings/options";
 import { requestedBackup, requestedPoint } from "../../settings/formats/recovery-points";
+import { isSet, type Options } from "../../settings/options";
 import { allOf, type After, type Context, type Stage } from "../shared/context";
 import { WRITTEN_BY_PODS } from "../shared/metadata";
 import { registerAccess } from "../shared/rbac";
@@ -19,7 +19,6 @@ import { backupMetrics, backupMetricsPolicy } from "./metrics";
 import { backupAccess, restoreAccess } from "./rbac";
 import { restoreJob, safetyBackupJob } from "./restore";
 import { backupResults } from "./results";
-import { leavesWorkingStore } from "../../update/preflight/store-change";
 import { mayOwnVolume } from "./store-pod";
 import { registerRestoreTemplates } from "./templates";
 import { backupVolumeJob } from "./volume-job";
@@ -103,7 +102,7 @@ function registerStoreUsers(
 ): { storeChecked: Stage; moved: Stage } {
     const { name, options, parent } = context;
     const { check, isContinuous } = options.layout.backup!;
-    const isMoving = check === "off" ? Promise.resolve(false) : leavesWorkingStore(context);
+    const isMoving = check === "off" ? Promise.resolve(false) : context.leavesWorkingStore();
     // A stage has a fixed length, so its entries otherwise name a resource that everything waits for anyway.
     const ifMoving = (stage: pulumi.Resource[]): Stage =>
         stage.map((resource) => isMoving.then((moving) => (moving ? resource : (prepared[0] as pulumi.Resource))));

@@ -5,9 +5,10 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { longestInterval } from "../../settings/values/cron";
-import { input, type Options } from "../../settings/options";
 import { backupMetricsLabelsOf, METRICS_PORT, namesOf } from "../../names";
+import { hasIdentity } from "../../settings/formats/backup";
+import { input, type Options } from "../../settings/options";
+import { longestInterval } from "../../settings/values/cron";
 import { JOB_KEYS, scriptContainer } from "../pods/job-pod";
 import { initContainers, podSecurity, scriptEnvironment } from "../pods/pod";
 import { jobTemplate } from "../pods/templates";
@@ -15,7 +16,6 @@ import { podVolumes, scriptMounts } from "../pods/volumes";
 import { FORCED, metadata, NOT_AWAITED } from "../shared/metadata";
 import { ingressRule, namespacePeers } from "../shared/network-policy";
 import { scriptsFor } from "../shared/scripts";
-import { hasIdentity } from "./store";
 import { withBackup, type StoreOptions } from "./store-pod";
 
 const RESULTS: k8s.types.input.core.v1.VolumeMount = { name: "results", mountPath: "/results", readOnly: true };

@@ -7,30 +7,20 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { input, type Options } from "../../settings/options";
 import { namesOf } from "../../names";
+import { hasIdentity } from "../../settings/formats/backup";
+import { withDefaultResources } from "../../settings/formats/resources";
+import { input, type Options } from "../../settings/options";
+import { derive } from "../../util/unresolved";
 import { scriptContainer } from "../pods/job-pod";
 import { awaitedJob, backgroundJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment, SMALL } from "../pods/pod";
-import { withDefaultResources } from "../../settings/formats/resources";
 import { variables } from "../pods/variables";
 import { scriptMounts, TOKEN_MOUNT, tokenVolume } from "../pods/volumes";
-import { derive } from "../../util/unresolved";
 import { PROGRAM_MOUNT, programVolume } from "./archiver-bundle";
 import { courier, programContainer, programTools } from "./archiver-containers";
 import { backupPod } from "./cron-job";
-import { hasIdentity } from "./store";
-import {
-    backupAccount,
-    etcdImageContainer,
-    RESTORING_KEYS,
-    storeContainer,
-    storePod,
-    withBackup,
-    withWorkSpace,
-    WORK,
-    type RestoringOptions,
-} from "./store-pod";
+import { backupAccount, etcdImageContainer, RESTORING_KEYS, storeContainer, storePod, withBackup, withWorkSpace, WORK, type RestoringOptions } from "./store-pod";
 
 /** A backstop for the scripts' timeouts: 20 minutes to download, 20 to copy, and 10 for the member's pod to start. */
 const DEADLINE_SECONDS = 3600;

@@ -4,8 +4,8 @@
  */
 import type * as k8s from "@pulumi/kubernetes";
 
-import type { Options } from "../../settings/options";
 import { namesOf } from "../../names";
+import type { Options } from "../../settings/options";
 import { unforcedMetadata } from "../shared/metadata";
 
 export function backupResults(options: Options): k8s.core.v1.ConfigMapArgs {

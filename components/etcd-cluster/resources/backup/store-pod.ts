@@ -2,15 +2,15 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import { resolved, type OptionKey, type Options, type OptionsIn } from "../../settings/options";
 import { namesOf } from "../../names";
-import { JOB_KEYS, jobPod, scriptContainer, volumesOf, type JobPod, type JobRole } from "../pods/job-pod";
+import { hasIdentity, type Backup } from "../../settings/formats/backup";
 import { withDefaultResources, type Resources } from "../../settings/formats/resources";
+import { resolved, type OptionKey, type Options, type OptionsIn } from "../../settings/options";
+import { goMemoryLimit } from "../../settings/options/sizing";
+import { JOB_KEYS, jobPod, scriptContainer, volumesOf, type JobPod, type JobRole } from "../pods/job-pod";
 import type { Variables } from "../pods/variables";
 import { rootLoginMounts, scriptMounts, SECRET_MODE } from "../pods/volumes";
-import { goMemoryLimit } from "../../settings/options/sizing";
-import type { Backup } from "../../settings/formats/backup";
-import { hasIdentity, storeEnvironment, storeSecret, VOLUME_DIR } from "./store";
+import { storeEnvironment, storeSecret, VOLUME_DIR } from "./store";
 
 type Container = k8s.types.input.core.v1.Container;
 type Mount = k8s.types.input.core.v1.VolumeMount;

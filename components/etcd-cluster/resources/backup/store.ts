@@ -2,9 +2,10 @@
  * Configures rclone for the backup store through environment variables. They hold no secrets:
  * scripts/backup/lib/store.sh reads the credentials from files.
  */
-import { variables, type Variables } from "../pods/variables";
-import type { Plain } from "../../util/unresolved";
+import { hasIdentity } from "../../settings/formats/backup";
 import { EtcdS3Addressing, type EtcdBackup, type EtcdBackupAzure, type EtcdBackupGcs, type EtcdBackupS3 } from "../../settings/types/backup";
+import type { Plain } from "../../util/unresolved";
+import { variables, type Variables } from "../pods/variables";
 
 type Store = Omit<Plain<EtcdBackup>, "schedule">;
 type Remote = Record<string, string | undefined>;
@@ -14,12 +15,6 @@ export const VOLUME_DIR = "/backup";
 
 /** The name of the Secret with the store's credentials, if there is one. */
 export const storeSecret = ({ s3, azure, gcs }: Store): string | undefined => (s3 ?? azure ?? gcs)?.secret;
-
-/** Whether the pods may log in to the cloud as their ServiceAccount. Keys in the Secret take precedence. */
-export const hasIdentity = (store: Omit<EtcdBackup, "schedule">): boolean =>
-    store.serviceAccountName !== undefined ||
-    store.serviceAccountAnnotations !== undefined ||
-    (store.volume === undefined && (store.s3 ?? store.azure ?? store.gcs)?.secret === undefined);
 
 export function storeEnvironment(store: Store): Variables {
     const usesIdentity = hasIdentity(store);

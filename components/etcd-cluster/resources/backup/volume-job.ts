@@ -5,8 +5,8 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { Options } from "../../settings/options";
 import { namesOf } from "../../names";
+import type { Options } from "../../settings/options";
 import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
 import { backgroundJob } from "../pods/jobs";
 import { jobEnvironment, scriptEnvironment } from "../pods/pod";

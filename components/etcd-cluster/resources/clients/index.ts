@@ -3,18 +3,17 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 
-import { input, resolved } from "../../settings/options";
 import { clientSecretName } from "../../names";
-import type { Endpoints } from "../network/endpoints";
-import type { AfterAll } from "../../update/engine/children";
-import { allOf, type After, type Context, type Stage } from "../shared/context";
+import type { ClientLayout } from "../../settings/formats/clients";
+import { input, resolved } from "../../settings/options";
+import { isIssuedTo } from "../../settings/options/client-certificates";
 import { certificateSources } from "../../settings/options/tls-sources";
+import type { EtcdClientOutputs } from "../../settings/types/clients";
+import { isUnresolved } from "../../util/unresolved";
+import type { Endpoints } from "../network/endpoints";
+import { allOf, type After, type AfterAll, type Context, type Stage } from "../shared/context";
 import { clientCertificate } from "../tls/cert-manager";
 import { registerSignedCertificate, type Certificates } from "../tls/generated-certificates";
-import { isUnresolved } from "../../util/unresolved";
-import type { EtcdClientOutputs } from "../../settings/types/clients";
-import type { ClientLayout } from "../../settings/formats/clients";
-import { isIssuedTo } from "../../settings/options/client-certificates";
 import { clientSecret, userListNames, userListSecret, type Login } from "./secrets";
 
 const USES = ["digital_signature", "client_auth"];

@@ -3,12 +3,12 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { createHash } from "crypto";
 
-import { resolved, type Options } from "../../settings/options";
 import { clientSecretName, userListSecretName } from "../../names";
+import type { Client, ClientLayout } from "../../settings/formats/clients";
+import { resolved, type Options } from "../../settings/options";
+import { omitUndefined } from "../../util/omit-undefined";
 import { unforcedMetadata } from "../shared/metadata";
 import { secret } from "../shared/secret";
-import { omitUndefined } from "../../util/omit-undefined";
-import type { Client, ClientLayout } from "../../settings/formats/clients";
 
 /** The key in the Secret, and the file name in the rollout's pod. */
 const LIST = "list";

@@ -7,11 +7,10 @@ import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import { createHmac } from "crypto";
 
-import type { EtcdClusterArgs } from "../../settings/types";
-import { input } from "../../settings/options";
 import { jwtKeyName } from "../../names";
-import type { Context } from "../shared/context";
-import { PERMANENT } from "../shared/protection";
+import { input } from "../../settings/options";
+import type { EtcdClusterArgs } from "../../settings/types";
+import { PERMANENT, type Context } from "../shared/context";
 import { secretIfSet } from "../shared/secret";
 
 export interface Credentials {

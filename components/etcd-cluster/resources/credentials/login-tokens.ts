@@ -4,15 +4,15 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { secondsIn } from "../../settings/values/checks";
 import { input, resolved, type Options } from "../../settings/options";
+import { DEFAULT_TOKEN_TTL } from "../../settings/topics/credentials";
+import { EtcdAuthTokenType } from "../../settings/types/credentials";
+import { secondsIn } from "../../settings/values/checks";
+import { derive } from "../../util/unresolved";
 import type { Variables } from "../pods/variables";
 import { JWT_KEY_FILE } from "../pods/volumes";
 import type { Context } from "../shared/context";
 import { remember } from "../shared/remember";
-import { derive } from "../../util/unresolved";
-import { EtcdAuthTokenType } from "../../settings/types/credentials";
-import { DEFAULT_TOKEN_TTL } from "../../settings/topics/credentials";
 
 /** The default of a new stack. docs/clients.md gives the reasons. */
 export const NEW_TOKEN_TYPE = EtcdAuthTokenType.Simple;

@@ -2,13 +2,12 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { Options } from "../../settings/options";
 import { jwtKeyName, namesOf, PASSWORD_KEY } from "../../names";
-import type { Context } from "../shared/context";
-import { PERMANENT } from "../shared/protection";
+import type { Options } from "../../settings/options";
+import { PREVIOUS_KEY } from "../../settings/topics/credentials";
+import { PERMANENT, type Context } from "../shared/context";
 import { secret } from "../shared/secret";
 import type { Credentials } from ".";
-import { PREVIOUS_KEY } from "../../settings/topics/credentials";
 
 const JWT_KEY = "jwt-key";
 

@@ -5,13 +5,13 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { namesOf } from "../../names";
+import { withDefaultResources } from "../../settings/formats/resources";
 import { resolved, type Options } from "../../settings/options";
 import { parseQuantity } from "../../settings/values/quantity";
-import { namesOf } from "../../names";
 import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
 import { cronJob } from "../pods/jobs";
 import { jobEnvironment, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
-import { withDefaultResources } from "../../settings/formats/resources";
 import { rootLoginMounts } from "../pods/volumes";
 
 /** Longer than nine members take at worst, including the pauses between them. */

@@ -1,5 +1,5 @@
-import type { Options } from "../../settings/options";
 import { namesOf } from "../../names";
+import type { Options } from "../../settings/options";
 import { access, allPodNames, desiredStateRules, rule, type Access } from "../shared/rbac";
 
 /** The Job reads the desired number of members, checks for a rollout and terminating pods, takes the lock, and reports failures as events. */

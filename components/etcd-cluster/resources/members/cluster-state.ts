@@ -5,12 +5,11 @@
  */
 import * as k8s from "@pulumi/kubernetes";
 
-import { format1ClusterStateOptions } from "../shared/format-1";
-import type { Options } from "../../settings/options";
 import { namesOf } from "../../names";
-import type { Context } from "../shared/context";
+import type { Options } from "../../settings/options";
+import { PERMANENT, type Context } from "../shared/context";
+import { format1ClusterStateOptions } from "../shared/format-1";
 import { unforcedMetadata, WRITTEN_BY_PODS } from "../shared/metadata";
-import { PERMANENT } from "../shared/protection";
 
 export function clusterStateConfigMap(options: Options): k8s.core.v1.ConfigMapArgs {
     return { metadata: unforcedMetadata(options, namesOf(options.name).clusterState) };

@@ -6,10 +6,10 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { Options } from "../../settings/options";
 import { labelsOf, namesOf } from "../../names";
-import { metadata } from "../shared/metadata";
+import type { Options } from "../../settings/options";
 import { derive } from "../../util/unresolved";
+import { metadata } from "../shared/metadata";
 
 /** The budget's limit is unknown as long as `awaited` is. */
 export function disruptionBudget(

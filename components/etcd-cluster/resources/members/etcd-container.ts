@@ -2,10 +2,10 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { CLIENT_PORT, CONTAINER, METRICS_PORT, PEER_PORT } from "../../names";
 import type { OptionsIn } from "../../settings/options";
 import type { EtcdAuthTokenType } from "../../settings/types/credentials";
 import { NEW_TOKEN_TYPE } from "../credentials/login-tokens";
-import { CLIENT_PORT, CONTAINER, METRICS_PORT, PEER_PORT } from "../../names";
 import { RESTRICTED, SCRIPT_KEYS, scriptCommand, scriptEnvironment } from "../pods/pod";
 import { etcdMounts } from "../pods/volumes";
 import { SERVER_KEYS, serverVariables } from "../server/variables";

@@ -2,18 +2,16 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
+import { jwtKeyName, ordinalsOf } from "../../names";
 import { resolved } from "../../settings/options";
-import type { Credentials } from "../credentials";
 import type { EtcdAuthTokenType } from "../../settings/types/credentials";
+import type { Credentials } from "../credentials";
 import { registerTokenType } from "../credentials/login-tokens";
 import { jwtKeySecret, registerRootPasswordSecret } from "../credentials/secrets";
-import { jwtKeyName, ordinalsOf } from "../../names";
 import { registerNetworkPolicies } from "../network/policies";
 import { headlessService, stableService } from "../network/services";
-import { hasMigrated } from "../../update/preflight";
-import { allOf, type After, type Context, type Stage } from "../shared/context";
+import { allOf, PERMANENT, type After, type Context, type Stage } from "../shared/context";
 import { protectedDuringJoin } from "../shared/join-protection";
-import { PERMANENT } from "../shared/protection";
 import { pvcVerbsFor, registerAccess } from "../shared/rbac";
 import { registerScripts, scriptsFor } from "../shared/scripts";
 import { registerVolumes, type Volumes } from "../storage/template";
@@ -95,7 +93,7 @@ const registerDryRunSwitch = ({ name, options, parent }: Context): pulumi.Output
     ).id;
 
 export function registerStatefulSet(
-    { name, options, parent, history }: Context,
+    { name, options, parent, history, hasMigrated }: Context,
     { credentials, certificates }: GeneratedValues,
     { volumes, tokenType, awaited }: Prerequisites,
     after: After<"prepared" | "backedUp" | "secretChecked" | "storageChecked">,
@@ -121,6 +119,6 @@ export function registerStatefulSet(
     return pulumi.output(
         options.confirmStorageMigration === undefined
             ? protectedDuringJoin(options, (protection) => register(false, protection))
-            : hasMigrated(options, parent).then((done) => register(!done)),
+            : hasMigrated().then((done) => register(!done)),
     );
 }

@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { Options } from "../../settings/options";
 import { namesOf } from "../../names";
+import type { Options } from "../../settings/options";
 import { access, allPvcNames, desiredStateRules, pvcVerbsFor, rule, type Access } from "../shared/rbac";
 
 /** Members read the desired state and their PVCs, and write to the cluster-state ConfigMap. */

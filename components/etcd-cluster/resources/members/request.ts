@@ -6,8 +6,8 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { input, resolved, type Options } from "../../settings/options";
 import { namesOf, RECORDED_STATE, RECOVER_FROM } from "../../names";
+import { input, resolved, type Options } from "../../settings/options";
 import { FORCED, metadata } from "../shared/metadata";
 import type { Permit } from "./bootstrap-permit";
 

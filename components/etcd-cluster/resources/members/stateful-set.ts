@@ -5,12 +5,12 @@ import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { createHash } from "crypto";
 
-import { ownershipContainers } from "../adoption/ownership";
+import { labelsOf, namesOf, OWNER, STORAGE_SIZE } from "../../names";
+import { GRACE_SECONDS } from "../../settings/checks/pod-reserved-names";
 import { resolved, type Options, type OptionsIn } from "../../settings/options";
 import type { EtcdAuthTokenType } from "../../settings/types/credentials";
-import { labelsOf, namesOf, OWNER, STORAGE_SIZE } from "../../names";
+import { ownershipContainers } from "../adoption/ownership";
 import { initContainers, podSecurity } from "../pods/pod";
-import { GRACE_SECONDS } from "../../settings/checks/pod-reserved-names";
 import { MEMBER_POD_KEYS, memberTemplate } from "../pods/templates";
 import { etcdMounts, podVolumes } from "../pods/volumes";
 import { FORCED, metadata } from "../shared/metadata";

@@ -1,8 +1,8 @@
 /** The ConfigMap from which Grafana's sidecar loads the dashboard. */
 import type * as k8s from "@pulumi/kubernetes";
 
-import { resolved, type Options } from "../../settings/options";
 import { namesOf } from "../../names";
+import { resolved, type Options } from "../../settings/options";
 import { metadata, objectLabels } from "../shared/metadata";
 import { memberMatchers } from "./prometheus";
 

@@ -2,9 +2,9 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
+import { hookName } from "../../util/hooks";
 import { allOf, type After, type Context } from "../shared/context";
 import type { Expiries } from "../tls/expiries";
-import { hookName } from "../../util/hooks";
 import { dashboardConfigMap } from "./dashboard-config-map";
 import { archiverPodMonitor, backupPodMonitor, podMonitor, prometheusRule } from "./prometheus";
 

@@ -1,7 +1,7 @@
 /** Alerts on what must happen in time: rollouts, renewals of certificates, and backups. */
+import { clientCertificateName, CURRENT_CA, namesOf, PREVIOUS_CA } from "../../names";
 import type { Options } from "../../settings/options";
 import { millisecondsIn } from "../../settings/values/durations";
-import { clientCertificateName, CURRENT_CA, namesOf, PREVIOUS_CA } from "../../names";
 import { certificateObjects } from "../tls/cert-manager";
 import type { Expiries } from "../tls/expiries";
 import { PER_CLUSTER, type Alert } from "./alert";

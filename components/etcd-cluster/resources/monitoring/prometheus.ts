@@ -5,11 +5,11 @@ import type { IPodMonitor } from "@kubernetes-models/prometheus-operator/monitor
 import type { IPrometheusRule } from "@kubernetes-models/prometheus-operator/monitoring.coreos.com/v1/PrometheusRule";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { resolved, type Options, type OptionsIn } from "../../settings/options";
 import { archiverLabelsOf, backupMetricsLabelsOf, labelsOf, namesOf } from "../../names";
+import { resolved, type Options, type OptionsIn } from "../../settings/options";
+import { derive } from "../../util/unresolved";
 import { metadata, objectLabels } from "../shared/metadata";
 import type { Expiries } from "../tls/expiries";
-import { derive } from "../../util/unresolved";
 import type { Alert } from "./alert";
 import { alerts } from "./alerts";
 

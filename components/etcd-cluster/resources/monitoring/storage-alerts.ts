@@ -1,8 +1,8 @@
 /** Alerts on the database, and on the memory and volume that hold it. */
-import { longestInterval } from "../../settings/values/cron";
-import type { Options } from "../../settings/options";
-import { parseQuantity } from "../../settings/values/quantity";
 import { PVC_TEMPLATE } from "../../names";
+import type { Options } from "../../settings/options";
+import { longestInterval } from "../../settings/values/cron";
+import { parseQuantity } from "../../settings/values/quantity";
 import { PER_CLUSTER, type Alert } from "./alert";
 
 export function databaseAlerts(members: string): Alert[] {

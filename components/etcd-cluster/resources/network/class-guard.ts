@@ -2,8 +2,8 @@
 import type { V1ServiceSpec } from "@kubernetes/client-node";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { unwrap } from "../../util/awaiting";
 import { resourceHook } from "../../util/hooks";
-import { unwrap } from "../../util/unresolved";
 
 /** For a Service's `beforeUpdate`. A webhook may have given the live Service a class, which the user may then name. */
 export const refuseOtherClass = (name: string): pulumi.ResourceHook =>

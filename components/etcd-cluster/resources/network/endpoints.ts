@@ -2,14 +2,14 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import { input, resolved, type Options } from "../../settings/options";
 import { CLIENT_PORT, clusterUrl, memberHost, ordinalsOf, stableHost } from "../../names";
-import { allOf, type After, type Context } from "../shared/context";
-import { schemeOf } from "../../settings/options/tls-sources";
-import { derive } from "../../util/unresolved";
-import type { ClientServiceType } from "../../settings/types/network";
-import { refuseOtherClass } from "./class-guard";
 import { withOrdinal } from "../../settings/formats/member-services";
+import { input, resolved, type Options } from "../../settings/options";
+import { schemeOf } from "../../settings/options/tls-sources";
+import type { ClientServiceType } from "../../settings/types/network";
+import { derive } from "../../util/unresolved";
+import { allOf, type After, type Context } from "../shared/context";
+import { refuseOtherClass } from "./class-guard";
 import { clientService, memberService } from "./services";
 
 /** The component's outputs of the same names. */

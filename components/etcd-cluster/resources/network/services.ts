@@ -1,12 +1,12 @@
 /** The Services: a headless one for member DNS names, one for clients, and optionally one per member. */
 import type * as k8s from "@pulumi/kubernetes";
 
-import { resolved, type Options, type OptionsIn } from "../../settings/options";
 import { CLIENT_PORT, labelsOf, memberServiceName, METRICS_PORT, namesOf, PEER_PORT, podName } from "../../names";
-import { FORCED, metadata } from "../shared/metadata";
-import type { Plain } from "../../util/unresolved";
-import type { ClientServiceType, EtcdMemberServices } from "../../settings/types/network";
 import { withOrdinal } from "../../settings/formats/member-services";
+import { resolved, type Options, type OptionsIn } from "../../settings/options";
+import type { ClientServiceType, EtcdMemberServices } from "../../settings/types/network";
+import type { Plain } from "../../util/unresolved";
+import { FORCED, metadata } from "../shared/metadata";
 
 const MEMBER_PORTS = [
     { name: "client", port: CLIENT_PORT, targetPort: "client" },

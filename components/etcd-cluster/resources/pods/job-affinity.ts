@@ -1,10 +1,10 @@
 /** The affinity of the Jobs: `jobAffinity`, and the part of `pod.affinity` that they inherit. */
 import type { V1Affinity } from "@kubernetes/client-node";
 
-import { resolved, type Options } from "../../settings/options";
 import { labelsOf } from "../../names";
-import { labelled } from "../shared/metadata";
+import { resolved, type Options } from "../../settings/options";
 import { selects } from "../../util/label-selector";
+import { labelled } from "../shared/metadata";
 import { merged } from "./merge";
 
 export function affinityOfJobs(options: Options<"pod" | "jobAffinity">): unknown {

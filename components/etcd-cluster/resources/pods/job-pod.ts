@@ -1,11 +1,11 @@
 /** The pod template that all Jobs share. A Job runs a script once, with only the permissions that the script needs. */
 import type * as k8s from "@pulumi/kubernetes";
 
-import type { Options } from "../../settings/options";
 import { archiverLabelsOf, backupLabelsOf, defragmentationLabelsOf, rolloutLabelsOf } from "../../names";
+import { withDefaultResources } from "../../settings/formats/resources";
+import type { Options } from "../../settings/options";
 import { scriptsFor } from "../shared/scripts";
 import { initContainers, podSecurity, RESTRICTED, SCRIPT_KEYS, scriptCommand, SMALL } from "./pod";
-import { withDefaultResources } from "../../settings/formats/resources";
 import { JOB_POD_KEYS, jobTemplate, type JobPodOptions } from "./templates";
 import { podVolumes, scriptMounts } from "./volumes";
 

@@ -2,10 +2,10 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { Options, OptionsIn } from "../../settings/options";
 import { namesOf, PASSWORD_KEY } from "../../names";
-import { schemeOf } from "../../settings/options/tls-sources";
 import { withDefaultResources } from "../../settings/formats/resources";
+import type { Options, OptionsIn } from "../../settings/options";
+import { schemeOf } from "../../settings/options/tls-sources";
 import { variables, type Variables } from "./variables";
 import { OTHER_TLS_DIR, TLS_DIR } from "./volumes";
 

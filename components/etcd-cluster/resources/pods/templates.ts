@@ -6,13 +6,13 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { Options, OptionsIn } from "../../settings/options";
 import { labelsOf } from "../../names";
+import { meshOptOut } from "../../settings/checks/meshes";
+import { RESERVED_CONTAINERS, RESERVED_INIT_CONTAINERS } from "../../settings/checks/pod-reserved-names";
+import type { Options, OptionsIn } from "../../settings/options";
 import { labelled } from "../shared/metadata";
 import { affinityOfJobs } from "./job-affinity";
 import { merged } from "./merge";
-import { meshOptOut } from "../../settings/checks/meshes";
-import { RESERVED_CONTAINERS, RESERVED_INIT_CONTAINERS } from "../../settings/checks/pod-reserved-names";
 
 type Template = k8s.types.input.core.v1.PodTemplateSpec;
 type Spec = k8s.types.input.core.v1.PodSpec;

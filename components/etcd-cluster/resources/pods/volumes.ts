@@ -2,11 +2,11 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { input, type Options } from "../../settings/options";
 import { jwtKeyName, PVC_TEMPLATE, tlsName } from "../../names";
+import { input, type Options } from "../../settings/options";
+import { certificateSources } from "../../settings/options/tls-sources";
 import { scriptsVolume, type Scripts } from "../shared/scripts";
 import { rootPasswordSecretName } from "../shared/secret";
-import { certificateSources } from "../../settings/options/tls-sources";
 
 /** Only the pod's group can read the files. */
 export const SECRET_MODE = 0o440;

@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 
-import type { Context } from "../shared/context";
 import { isInStore } from "../../settings/formats/recovery-points";
+import type { Context } from "../shared/context";
 
 /**
  * The recovery request, "ORDINAL NONCE" or "ORDINAL NONCE FILE", while `recoverFrom` is set. The nonce lasts as long as

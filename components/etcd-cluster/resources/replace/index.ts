@@ -2,13 +2,13 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { namesOf } from "../../names";
+import { withDefaultResources } from "../../settings/formats/resources";
 import { resolved, type Options } from "../../settings/options";
 import { millisecondsIn } from "../../settings/values/durations";
-import { namesOf } from "../../names";
 import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
 import { cronJob } from "../pods/jobs";
 import { jobEnvironment, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
-import { withDefaultResources } from "../../settings/formats/resources";
 import { rootLoginMounts } from "../pods/volumes";
 import { allOf, type After, type Context } from "../shared/context";
 import { registerAccess } from "../shared/rbac";

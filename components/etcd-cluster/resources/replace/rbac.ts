@@ -1,5 +1,5 @@
-import type { Options } from "../../settings/options";
 import { namesOf } from "../../names";
+import type { Options } from "../../settings/options";
 import { access, allPodNames, allPvcNames, desiredStateRules, REVISION_RULE, rule, type Access } from "../shared/rbac";
 
 /** The Job may delete the members' pods and PVCs, by name. It cannot read Nodes, and cannot exec into a pod. */

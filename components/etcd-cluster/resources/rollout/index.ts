@@ -2,13 +2,13 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
+import { STAMP } from "../../names";
+import { unknownOutput } from "../../util/sdk-internals";
 import type { Clients } from "../clients";
 import type { GeneratedValues, Prerequisites } from "../members";
-import { STAMP } from "../../names";
 import { allOf, type After, type Context, type Stage } from "../shared/context";
 import { registerAccess } from "../shared/rbac";
 import { registerScripts } from "../shared/scripts";
-import { unknownOutput } from "../../util/sdk-internals";
 import { rolloutJob } from "./job";
 import { rolloutAccess } from "./rbac";
 import { runningVersion } from "./running-version";

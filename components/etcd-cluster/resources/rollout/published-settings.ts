@@ -1,11 +1,11 @@
 /** The settings that `etcd-cluster rotate` and `migrate` change. The rollout Job carries them, so they are in effect once it has succeeded. */
 import type * as pulumi from "@pulumi/pulumi";
 
-import { resolved, type Options } from "../../settings/options";
 import { PUBLISHED_SETTINGS } from "../../names";
-import { requiresTls } from "../../settings/formats/flags-tls";
-import { FIRST_CA } from "../../settings/options/tls-sources";
+import { requiresTls } from "../../settings/formats/flags";
 import { TARGET_KEYS, type StorageTarget } from "../../settings/formats/storage-target";
+import { resolved, type Options } from "../../settings/options";
+import { FIRST_CA } from "../../settings/topics/tls";
 import type { EtcdTls, EtcdTlsMigration } from "../../settings/types/tls";
 
 /** As a user would write them: empty and default lists are left out. */

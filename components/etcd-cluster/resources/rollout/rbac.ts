@@ -1,19 +1,9 @@
-import type { Options } from "../../settings/options";
 import { namesOf } from "../../names";
-import {
-    access,
-    allPodNames,
-    allPvcNames,
-    desiredStateRules,
-    EVENT_RULE,
-    REVISION_RULE,
-    rule,
-    type Access,
-    type Rules,
-} from "../shared/rbac";
+import { CERT_MANAGER_GROUP } from "../../settings/formats/tls-issuer";
+import type { Options } from "../../settings/options";
+import { access, allPodNames, allPvcNames, desiredStateRules, EVENT_RULE, REVISION_RULE, rule, type Access, type Rules } from "../shared/rbac";
 import { migrationRules } from "../storage/rbac";
 import { certificateObjects } from "../tls/cert-manager";
-import { CERT_MANAGER_GROUP } from "../../settings/formats/tls-issuer";
 
 /**
  * The rollout may evict and delete the members' pods, by name, patch their PVCs, and patch its own Job in order to fail it. It records

@@ -6,8 +6,9 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 import { input, type Options } from "../../settings/options";
+import { isUnknownInUpdate } from "../../util/awaiting";
+import { derive } from "../../util/unresolved";
 import type { Context } from "../shared/context";
-import { derive, isUnknownInUpdate } from "../../util/unresolved";
 
 const TARGET = "etcd-cluster/made-for";
 

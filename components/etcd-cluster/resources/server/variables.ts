@@ -2,12 +2,12 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { OptionsIn } from "../../settings/options";
+import { goMemoryLimit, sizedFlags, SIZING_KEYS } from "../../settings/options/sizing";
+import { revisionsIn } from "../../settings/topics/storage";
 import type { EtcdAuthTokenType } from "../../settings/types/credentials";
 import { tokenVariables } from "../credentials/login-tokens";
 import { variables, type Variables } from "../pods/variables";
-import { revisionsIn } from "../../settings/topics/storage";
 import { etcdVariables } from "./corruption-checks";
-import { goMemoryLimit, sizedFlags, SIZING_KEYS } from "../../settings/options/sizing";
 
 export const SERVER_KEYS = [...SIZING_KEYS, "autoCompaction", "authTokenTtl", "enableV2"] as const;
 

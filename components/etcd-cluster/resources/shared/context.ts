@@ -1,8 +1,27 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { Options } from "../../settings/options";
-import type { Applied } from "../../update/engine/applied";
-import type { History } from "../../update/engine/history";
+
+/** The component's inputs. They are stored in state, so their names and values must not change. */
+export type Recorded = Record<string, unknown>;
+
+export interface History {
+    /** The component's URN. Its Output would depend on all of the component's children. */
+    urn: string;
+    /** Whether this run creates the component. */
+    isNew: boolean;
+    /** The inputs that the previous `pulumi up` recorded. Undefined if the component is new or its inputs are unchanged. */
+    previousInputs?: Recorded;
+}
+
+/** The ConfigMap or Service, to read what the API server assigns. It is unknown in a preview that creates or changes it. */
+export type Applied = <T extends pulumi.CustomResource>(resource: T) => pulumi.Output<T>;
+
+/**
+ * Makes a value depend on the last resource, which is never replaced. A Job or a Secret is deleted before it
+ * is replaced, and Pulumi may then delete the resources that use its outputs too.
+ */
+export type AfterAll = (value: pulumi.Input<string>) => pulumi.Output<string>;
 
 /** What every feature needs in order to register its resources. */
 export interface Context {
@@ -16,6 +35,10 @@ export interface Context {
     applied: Applied;
     /** The strings that came from secret Outputs, to keep them out of messages. */
     secrets: Promise<string[]>;
+    /** Whether the live StatefulSet already has the volumes that `confirmStorageMigration` names. */
+    hasMigrated(): Promise<boolean>;
+    /** Whether this update takes the backups away from a store that has worked. */
+    leavesWorkingStore(): Promise<boolean>;
 }
 
 /** The resources that must have been applied for an update to reach a stage. It is empty if the settings do not need it. */
@@ -50,3 +73,6 @@ export type After<Name extends keyof Stages> = Pick<Stages, Name>;
 
 /** The value of `dependsOn` for these stages. */
 export const allOf = (stages: Partial<Stages>): Stage => Object.values(stages).flat();
+
+/** Resource options for a resource that lasts as long as the cluster. It inherits the component's `protect`. */
+export const PERMANENT: pulumi.ResourceOptions = { protect: undefined };

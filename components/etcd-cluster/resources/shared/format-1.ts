@@ -9,7 +9,7 @@
  */
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { Recorded } from "../../update/guards/guard";
+import type { Recorded } from "./context";
 
 export const CLUSTER_STATE_LAYOUT = "without data of Pulumi";
 export const SIZE_LAYOUT = "of the claim template is remembered";

@@ -1,8 +1,8 @@
 /** The metadata that all objects of a cluster share. */
 import type * as pulumi from "@pulumi/pulumi";
 
-import { input, resolved, type Options } from "../../settings/options";
 import { labelsOf } from "../../names";
+import { input, resolved, type Options } from "../../settings/options";
 
 export interface Metadata {
     name: pulumi.Input<string>;

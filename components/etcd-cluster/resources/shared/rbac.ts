@@ -2,8 +2,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import { input, type Options } from "../../settings/options";
 import { namesOf, ordinalsOf, PVC_TEMPLATE } from "../../names";
+import { input, type Options } from "../../settings/options";
 import { metadata, unforcedMetadata } from "./metadata";
 
 export type Rules = k8s.types.input.rbac.v1.PolicyRule[];

@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import type { Context } from "./context";
-import { PERMANENT } from "./protection";
+import { PERMANENT, type Context } from "./context";
 
 /** Keeps the first value of `input` in the stack's state. */
 export const remember = <T>({ name, parent }: Context, role: string, input: pulumi.Input<T>): pulumi.Output<T> =>

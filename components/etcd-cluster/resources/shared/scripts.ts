@@ -9,8 +9,8 @@ import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
-import type { Options } from "../../settings/options";
 import { SCRIPTS_VERSION, scriptsName } from "../../names";
+import type { Options } from "../../settings/options";
 import type { Context } from "./context";
 import { FORCED, metadata } from "./metadata";
 

@@ -2,8 +2,8 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import { input, type Options } from "../../settings/options";
 import { namesOf } from "../../names";
+import { input, type Options } from "../../settings/options";
 import { unforcedMetadata } from "./metadata";
 
 /** Uses `data` instead of `stringData`, so that a refresh reads back exactly what was written. */

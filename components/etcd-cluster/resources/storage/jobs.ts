@@ -2,13 +2,13 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { namesOf, testVolumeName } from "../../names";
+import { withDefaultResources } from "../../settings/formats/resources";
 import { resolved, type Options } from "../../settings/options";
 import { parseQuantity } from "../../settings/values/quantity";
-import { namesOf, testVolumeName } from "../../names";
 import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
 import { awaitedJob, backgroundJob } from "../pods/jobs";
 import { jobEnvironment, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
-import { withDefaultResources } from "../../settings/formats/resources";
 import { JOB_POD_KEYS } from "../pods/templates";
 import { variables, type Variables } from "../pods/variables";
 import { scriptMounts } from "../pods/volumes";

@@ -1,8 +1,8 @@
 /** The permissions that exist only while `confirmStorageMigration` is set. */
 import type * as k8s from "@pulumi/kubernetes";
 
-import { input, resolved, type Options } from "../../settings/options";
 import { namesOf } from "../../names";
+import { input, resolved, type Options } from "../../settings/options";
 import { FORCED, metadata } from "../shared/metadata";
 import { access, allPvcNames, EVENT_RULE, rule, type Access, type Rules } from "../shared/rbac";
 import { testVolumeOf } from "./jobs";

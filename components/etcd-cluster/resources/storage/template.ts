@@ -6,13 +6,13 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import { format1PvcTemplateSize } from "../shared/format-1";
+import { labelsOf, PVC_TEMPLATE, STORAGE_MIGRATION } from "../../names";
+import { confirmationOf, confirmCommand, placementOf, TARGET_KEYS, type StorageTarget } from "../../settings/formats/storage-target";
 import { input, resolved, type Options } from "../../settings/options";
 import { canonicalSize } from "../../settings/values/quantity";
-import { labelsOf, PVC_TEMPLATE, STORAGE_MIGRATION } from "../../names";
 import type { Context } from "../shared/context";
+import { format1PvcTemplateSize } from "../shared/format-1";
 import { remember } from "../shared/remember";
-import { confirmationOf, confirmCommand, placementOf, TARGET_KEYS, type StorageTarget } from "../../settings/formats/storage-target";
 
 export interface Volumes {
     template: k8s.types.input.core.v1.PersistentVolumeClaim;

@@ -5,10 +5,10 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { isSet, resolved, type Options } from "../../settings/options";
 import { clientCertificateName, namesOf, tlsName } from "../../names";
-import { FORCED, metadata } from "../shared/metadata";
 import { CERT_MANAGER_GROUP, parseIssuer, type IssuerRef } from "../../settings/formats/tls-issuer";
+import { isSet, resolved, type Options } from "../../settings/options";
+import { FORCED, metadata } from "../shared/metadata";
 import { certificateNames } from "./subject-alternative-names";
 
 /** The Kubernetes SDK has no types for these custom resources. */

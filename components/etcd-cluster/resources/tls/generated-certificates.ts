@@ -7,13 +7,13 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
-import { input, type Options } from "../../settings/options";
-import { millisecondsIn } from "../../settings/values/durations";
 import { caName, tlsName } from "../../names";
+import { input, type Options } from "../../settings/options";
+import { certificateSources } from "../../settings/options/tls-sources";
+import { millisecondsIn } from "../../settings/values/durations";
 import type { Context } from "../shared/context";
 import { remember } from "../shared/remember";
 import { secret } from "../shared/secret";
-import { certificateSources } from "../../settings/options/tls-sources";
 import { certificateNames } from "./subject-alternative-names";
 
 export interface Certificates {

@@ -2,10 +2,10 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { isSet } from "../../settings/options";
 import { tlsName } from "../../names";
-import type { Context } from "../shared/context";
+import { isSet } from "../../settings/options";
 import { certificateSources } from "../../settings/options/tls-sources";
+import type { Context } from "../shared/context";
 import { caCertificate, caIssuer, memberCertificate, selfSignedIssuer, type CertManagerObject } from "./cert-manager";
 import { tlsSecret, type Certificates } from "./generated-certificates";
 

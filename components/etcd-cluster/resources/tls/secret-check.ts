@@ -1,8 +1,8 @@
 /** The Job that checks the Secret with the new certificate before a TLS migration changes the StatefulSet. */
 import * as k8s from "@pulumi/kubernetes";
 
-import { resolved } from "../../settings/options";
 import { namesOf } from "../../names";
+import { resolved } from "../../settings/options";
 import { jobPod, scriptContainer } from "../pods/job-pod";
 import { awaitedJob } from "../pods/jobs";
 import { JOB_POD_KEYS, type JobPodOptions } from "../pods/templates";

@@ -5,9 +5,9 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { isIP } from "net";
 
-import { isSet, resolved, type Options, type OptionsIn } from "../../settings/options";
 import { memberServiceName, namesOf, ordinalsOf, stableHost } from "../../names";
 import { hostsOfMembers } from "../../settings/formats/member-services";
+import { isSet, resolved, type Options, type OptionsIn } from "../../settings/options";
 
 export interface CertificateNames {
     dns: pulumi.Input<string[]>;

@@ -1,7 +1,7 @@
 /** Migration works only without TLS, and from one source cluster. */
-import { conflict, warning, type FeatureCheck } from "./findings";
 import type { Options } from "../options";
 import type { Key } from "../values/setting";
+import { conflict, warning, type FeatureCheck } from "./findings";
 
 export const ADOPTION_CHECKS: FeatureCheck[] = [
     conflict(

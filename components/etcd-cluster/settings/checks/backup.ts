@@ -1,6 +1,6 @@
-import { conflict, warning, type FeatureCheck } from "./findings";
 import { namesOf } from "../../names";
 import { revisionsIn } from "../topics/storage";
+import { conflict, warning, type FeatureCheck } from "./findings";
 
 /** About five minutes of a busy cluster's writes. */
 const SAFE_REVISIONS = 100_000;

@@ -1,5 +1,5 @@
-import { conflict, warning, type FeatureCheck } from "./findings";
 import { isIssuedTo } from "../options/client-certificates";
+import { conflict, warning, type FeatureCheck } from "./findings";
 
 export const CLIENT_CHECKS: FeatureCheck[] = [
     conflict(["clients", "tls", "tlsClientAuth"], ({ clients, tls, tlsClientAuth }) =>

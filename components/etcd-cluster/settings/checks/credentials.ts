@@ -1,9 +1,9 @@
-import { conflict, presenceConflict, warning, type FeatureCheck, type Findings } from "./findings";
+import { PASSWORD_KEY } from "../../names";
 import type { Options } from "../options";
+import { CREDENTIALS } from "../topics/credentials";
 import { HIDDEN } from "../values/problem";
 import type { PlainArgs } from "../values/setting";
-import { PASSWORD_KEY } from "../../names";
-import { CREDENTIALS } from "../topics/credentials";
+import { conflict, presenceConflict, warning, type FeatureCheck, type Findings } from "./findings";
 
 const PASSWORDS = ["rootPassword", "previousRootPassword"] as const;
 

@@ -1,7 +1,9 @@
 /** A feature's checks of settings that are each valid alone: conflicts are errors, and warnings are about the probably unintended. */
-import type { EtcdClusterArgs } from "../types";
+import type { Resources } from "../formats/resources";
 import type { EtcdOptions, OptionKey, Options } from "../options";
+import type { EtcdClusterArgs } from "../types";
 import type { Problem } from "../values/problem";
+import { parseQuantity } from "../values/quantity";
 import type { Key, PlainArgs } from "../values/setting";
 
 type Found<T> = T | undefined | false | (T | undefined | false)[];
@@ -50,4 +52,13 @@ export function reservedLabels(key: Key, labels: Record<string, string>): Findin
             ),
         )
         .map(([name, value]) => ({ key: `${key}.${name}`, value, fix }));
+}
+
+/** Kubernetes would refuse a request above its limit only when it creates the first pod. */
+export function requestsAboveLimits(key: Key, { requests = {}, limits = {} }: Resources): Findings {
+    return Object.entries(requests).map(([name, request]) => {
+        const limit = limits[name];
+        const isAbove = limit !== undefined && parseQuantity(request)! > parseQuantity(limit)!;
+        return isAbove && { key: `${key}.requests.${name}`, value: request, allowed: `at most the limit, ${limit}` };
+    });
 }

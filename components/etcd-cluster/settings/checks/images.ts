@@ -1,5 +1,5 @@
-import { conflict, warning, type FeatureCheck } from "./findings";
 import { isSafeVersion, isSupportedVersion, SUPPORTED_VERSIONS, versionOfImage } from "../formats/versions";
+import { conflict, warning, type FeatureCheck } from "./findings";
 
 export const IMAGE_CHECKS: FeatureCheck[] = [
     // Either the image's tag or `version` must give a supported version. If both give one, they must agree.

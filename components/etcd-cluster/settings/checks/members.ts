@@ -1,6 +1,5 @@
-import { conflict, warning, type FeatureCheck } from "./findings";
 import { MAX_REPLICAS, memberHost, namesOf } from "../../names";
-import { requestsAboveLimits } from "../formats/resources";
+import { conflict, requestsAboveLimits, warning, type FeatureCheck } from "./findings";
 
 /** The limit for a DNS name, and therefore for a member's host name. */
 const MAX_HOST_LENGTH = 253;

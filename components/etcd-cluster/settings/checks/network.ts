@@ -1,6 +1,6 @@
-import { conflict, warning, type FeatureCheck } from "./findings";
 import type { Options, OptionsIn } from "../options";
 import { certificateSources } from "../options/tls-sources";
+import { conflict, warning, type FeatureCheck } from "./findings";
 import { isRestricted } from "./load-balancer";
 
 const BALANCER_KEYS = [

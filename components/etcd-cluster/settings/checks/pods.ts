@@ -1,7 +1,6 @@
-import { conflict, reservedLabels, warning, type FeatureCheck } from "./findings";
+import { conflict, requestsAboveLimits, reservedLabels, warning, type FeatureCheck } from "./findings";
 import { meshWarnings } from "./meshes";
 import { podRefusals } from "./pod-overrides";
-import { requestsAboveLimits } from "../formats/resources";
 
 export const POD_CHECKS: FeatureCheck[] = [
     conflict(["pod"], podRefusals),

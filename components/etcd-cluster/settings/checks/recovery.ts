@@ -1,5 +1,5 @@
-import { conflict, type FeatureCheck } from "./findings";
 import { isInStore } from "../formats/recovery-points";
+import { conflict, type FeatureCheck } from "./findings";
 
 export const RECOVERY_CHECKS: FeatureCheck[] = [
     conflict(["recoverFrom", "replicas"], ({ recoverFrom = 0, replicas }) => {

@@ -1,8 +1,8 @@
-import { conflict, warning, type FeatureCheck, type Findings } from "./findings";
-import type { Options } from "../options";
-import { supportsV2 } from "../formats/versions";
 import { flagConflicts, flagProblem } from "../formats/flags";
+import { supportsV2 } from "../formats/versions";
+import type { Options } from "../options";
 import { SIZING_KEYS, sizingWarnings } from "../options/sizing";
+import { conflict, warning, type FeatureCheck, type Findings } from "./findings";
 
 /** An election may take twice this long, and a quorum has a minute to veto a recovery. */
 const LONG_ELECTION_MS = 10_000;

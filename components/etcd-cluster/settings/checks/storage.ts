@@ -1,9 +1,9 @@
-import { conflict, reservedLabels, warning, type FeatureCheck } from "./findings";
+import { defaultQuota, formatMi, MAX_RECOMMENDED_QUOTA, volumeSizeFor } from "../formats/database-quota";
+import { confirmationOf, TARGET_KEYS } from "../formats/storage-target";
 import type { Options } from "../options";
 import { parseQuantity } from "../values/quantity";
 import type { PlainArgs } from "../values/setting";
-import { defaultQuota, formatMi, MAX_RECOMMENDED_QUOTA, volumeSizeFor } from "../formats/database-quota";
-import { confirmationOf, TARGET_KEYS } from "../formats/storage-target";
+import { conflict, reservedLabels, warning, type FeatureCheck } from "./findings";
 
 export const STORAGE_CHECKS: FeatureCheck[] = [
     // This applies even if existing volumes were expanded by hand, because a new or replacement volume gets `storageSize`.
@@ -34,6 +34,17 @@ export const STORAGE_CHECKS: FeatureCheck[] = [
             confirmStorageMigration !== undefined &&
             "confirmStorageMigration is set: unset it once pulumi up has succeeded. Until then a test volume exists, and the rollout may change PersistentVolumes.",
     ),
+    warning(["affinity", "memberAffinity", "pod"], ({ replaceLostMemberAfter, affinity, memberAffinity, pod }) => {
+        const isRequired = [memberAffinity, pod.affinity].some(
+            (own) => own?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length,
+        );
+        return (
+            replaceLostMemberAfter !== "off" &&
+            affinity !== "hard" &&
+            !isRequired &&
+            `replaceLostMemberAfter is set, but affinity is ${affinity}: a replaced member may get its volume on a node that has one already, and the loss of that node would then destroy the quorum. Set affinity to hard.`
+        );
+    }),
 ];
 
 /** A full volume is worse than a full database: the member crashes, and deleting keys does not help. */

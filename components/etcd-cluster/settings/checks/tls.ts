@@ -1,6 +1,6 @@
-import { conflict, presenceConflict, warning, type FeatureCheck, type Findings } from "./findings";
 import type { Options } from "../options";
 import { certificateSources } from "../options/tls-sources";
+import { conflict, presenceConflict, warning, type FeatureCheck, type Findings } from "./findings";
 
 export const TLS_CHECKS: FeatureCheck[] = [
     presenceConflict(["tlsSecret", "tls"], ({ tls }, { tlsSecret }) =>

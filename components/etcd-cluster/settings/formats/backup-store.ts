@@ -1,15 +1,9 @@
 /** Validation for the fields of `backup.s3`, `backup.azure` and `backup.gcs`. */
+import { EtcdS3Addressing, EtcdS3Encryption, type EtcdBackupAzure, type EtcdBackupGcs, type EtcdBackupS3 } from "../types/backup";
 import { isObjectName, isText } from "../values/checks";
 import { fieldConflicts, oneOf, type Fields } from "../values/fields";
 import type { Problem } from "../values/problem";
 import { address, withoutOuterSlashes } from "../values/scalar-spelling";
-import {
-    EtcdS3Addressing,
-    EtcdS3Encryption,
-    type EtcdBackupAzure,
-    type EtcdBackupGcs,
-    type EtcdBackupS3,
-} from "../types/backup";
 
 const HOST = "([A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?|\\[[0-9a-fA-F:]+\\])(:\\d{1,5})?";
 const PATH = "[A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*";

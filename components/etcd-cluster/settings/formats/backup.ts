@@ -1,30 +1,22 @@
 /** Validation and defaults for the fields of `backup`. */
 import type * as pulumi from "@pulumi/pulumi";
 
+import { omitUndefined } from "../../util/omit-undefined";
+import { derive, isUnresolved, type Plain } from "../../util/unresolved";
 import type { EtcdClusterArgs } from "../types";
+import { EtcdBackupBeforeChange, EtcdBackupCheck, EtcdBackupCompression, EtcdBackupRetention, type EtcdBackup, type EtcdBackupKeep } from "../types/backup";
 import { isImage, isInteger, isObjectName, isOneOf, isRecord, type Check } from "../values/checks";
 import { CRON_SCHEDULE, isCronSchedule } from "../values/cron";
+import { period } from "../values/durations";
 import { fieldConflicts, fieldProblems, nested, oneOf, type Fields } from "../values/fields";
 import { HIDDEN, type Problem } from "../values/problem";
 import { parseQuantity } from "../values/quantity";
-import { ANNOTATIONS, objectSetting } from "../values/setting";
-import { period } from "../values/durations";
 import { fieldsOf } from "../values/respell";
 import { address, size } from "../values/scalar-spelling";
 import { schedule } from "../values/schedule-spelling";
-import { DEFAULT_IMAGES } from "./default-images";
-import { omitUndefined } from "../../util/omit-undefined";
-import { derive, isUnresolved, type Plain } from "../../util/unresolved";
-import {
-    EtcdBackupBeforeChange,
-    EtcdBackupCheck,
-    EtcdBackupCompression,
-    EtcdBackupRetention,
-    type EtcdBackup,
-    type EtcdBackupKeep,
-} from "../types/backup";
-import { hasIdentity } from "../../resources/backup/store";
+import { ANNOTATIONS, objectSetting } from "../values/setting";
 import { AZURE, GCS, isServerUrl, S3, s3Conflicts } from "./backup-store";
+import { DEFAULT_IMAGES } from "./default-images";
 import { isTimeZone, timeZone, zoneMeantBy } from "./time-zone";
 
 const STORES = ["volume", "s3", "azure", "gcs"] as const;
@@ -50,6 +42,12 @@ export const backupOption = (args: EtcdClusterArgs): Backup | pulumi.Output<Back
         ...omitUndefined(given),
         keep: { ...KEEP, ...omitUndefined(given.keep ?? {}) },
     }));
+
+/** Whether the pods may log in to the cloud as their ServiceAccount. Keys in the Secret take precedence. */
+export const hasIdentity = (store: Omit<EtcdBackup, "schedule">): boolean =>
+    store.serviceAccountName !== undefined ||
+    store.serviceAccountAnnotations !== undefined ||
+    (store.volume === undefined && (store.s3 ?? store.azure ?? store.gcs)?.secret === undefined);
 
 /** What decides which backup objects exist. */
 export const backupLayout = ({ backup }: EtcdClusterArgs) =>

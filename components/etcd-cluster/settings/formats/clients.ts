@@ -1,13 +1,13 @@
 /** Validation and defaults for the fields of `clients`. */
+import { isUnresolved } from "../../util/unresolved";
 import type { EtcdClusterArgs } from "../types";
+import { EtcdClientLogin, EtcdRights, type EtcdClient, type EtcdClientAccess } from "../types/clients";
 import { areDistinct, isDnsLabel, isInteger, isListOf, isOneOf, isRecord, isText } from "../values/checks";
 import { fieldProblems, type Fields } from "../values/fields";
 import type { Problem } from "../values/problem";
-import { BOOLEAN, objectSetting, type PlainArgs } from "../values/setting";
 import { fieldsOf, mapOf } from "../values/respell";
 import { exactText } from "../values/scalar-spelling";
-import { isUnresolved } from "../../util/unresolved";
-import { EtcdClientLogin, EtcdRights, type EtcdClient, type EtcdClientAccess } from "../types/clients";
+import { BOOLEAN, objectSetting, type PlainArgs } from "../values/setting";
 
 /**
  * A permission on one key, or on the range from `key` up to but excluding `end`. As in etcd, a zero byte in both means all keys.

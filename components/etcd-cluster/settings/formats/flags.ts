@@ -6,7 +6,6 @@ import { isTextMap, type Check } from "../values/checks";
 import { closest, didYouMean } from "../values/suggestions";
 import { ALLOWED_FLAGS, GATED, type Flag } from "./flags-allowed";
 import { RESERVED_FLAGS } from "./flags-reserved";
-import { requiresTls } from "./flags-tls";
 
 /** Checks only the shape of the map. `flagProblem` checks each flag. */
 export const isFlags: Check = isTextMap((name) =>
@@ -96,3 +95,6 @@ export function flagConflicts(flags: Record<string, string>, tls: boolean): [nam
     }
     return found;
 }
+
+/** Whether the flag works only with TLS. */
+export const requiresTls = (flag: string): boolean => /^(tls-|cipher-suites$)/.test(flag);

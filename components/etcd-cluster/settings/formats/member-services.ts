@@ -1,13 +1,13 @@
 /** The fields of `memberServices`. */
-import { isHost, isOneOf } from "../values/checks";
-import { fieldProblems, type Fields } from "../values/fields";
-import type { Problem } from "../values/problem";
-import { ANNOTATIONS, objectSetting } from "../values/setting";
-import { fieldsOf } from "../values/respell";
-import { hostName } from "../values/scalar-spelling";
 import { ordinalsOf } from "../../names";
 import type { Plain } from "../../util/unresolved";
 import { ClientServiceType, type EtcdMemberServices } from "../types/network";
+import { isHost, isOneOf } from "../values/checks";
+import { fieldProblems, type Fields } from "../values/fields";
+import type { Problem } from "../values/problem";
+import { fieldsOf } from "../values/respell";
+import { hostName } from "../values/scalar-spelling";
+import { ANNOTATIONS, objectSetting } from "../values/setting";
 
 const ORDINAL = "%d";
 

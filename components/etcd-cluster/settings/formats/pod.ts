@@ -1,19 +1,10 @@
 /** Checks the shape of `pod`, `tolerations` and the affinities. The API server validates the values of nested fields. */
-import {
-    isDnsLabel,
-    isInteger,
-    isLabelName,
-    isLabelValue,
-    isListOf,
-    isOneOf,
-    isRecord,
-    type Check,
-} from "../values/checks";
+import { omitUndefined } from "../../util/omit-undefined";
+import { isDnsLabel, isInteger, isLabelName, isLabelValue, isListOf, isOneOf, isRecord, type Check } from "../values/checks";
 import { emptyEntries } from "../values/entries";
 import { unknownFields } from "../values/fields";
 import type { Problem } from "../values/problem";
 import type { Rule } from "../values/respell";
-import { omitUndefined } from "../../util/omit-undefined";
 
 /** Fields of a PodSpec, as of Kubernetes 1.34. */
 const FIELDS =

@@ -1,14 +1,13 @@
 /** Requests and limits: their validation, and how they merge with the defaults. */
-import { atLeast, isRecord, type Check } from "../values/checks";
-import { unknownFields } from "../values/fields";
-import type { Findings } from "../checks/findings";
-import type { Problem } from "../values/problem";
-import { parseQuantity } from "../values/quantity";
-import type { Key } from "../values/setting";
-import { fieldsOf, mapOf, type Rule } from "../values/respell";
-import { cpus, size } from "../values/scalar-spelling";
 import type { Plain } from "../../util/unresolved";
 import type { EtcdResources } from "../types/pods";
+import { atLeast, isRecord, type Check } from "../values/checks";
+import { unknownFields } from "../values/fields";
+import type { Problem } from "../values/problem";
+import { parseQuantity } from "../values/quantity";
+import { fieldsOf, mapOf, type Rule } from "../values/respell";
+import { cpus, size } from "../values/scalar-spelling";
+import type { Key } from "../values/setting";
 
 export type Resources = Plain<EtcdResources>;
 type List = Record<string, string>;
@@ -88,6 +87,8 @@ function invalidQuantities(path: string, resources: unknown, list: "requests" | 
 export const resourcesSetting = (key: Key) =>
     ({
         kind: "object",
+        type: "EtcdResources",
+        examples: [{ limits: { cpu: "2" } }, { requests: { cpu: "3" } }],
         check: isResources,
         spelling: fieldsOf({ requests: quantities, limits: quantities }),
         problems: (value: unknown) => [
@@ -98,12 +99,3 @@ export const resourcesSetting = (key: Key) =>
         allowed:
             "requests and limits, each a map of cpu, memory or ephemeral-storage to positive quantities, with a memory limit of at least 128Mi",
     }) as const;
-
-/** Kubernetes would refuse a request above its limit only when it creates the first pod. */
-export function requestsAboveLimits(key: Key, { requests = {}, limits = {} }: Resources): Findings {
-    return Object.entries(requests).map(([name, request]) => {
-        const limit = limits[name];
-        const isAbove = limit !== undefined && parseQuantity(request)! > parseQuantity(limit)!;
-        return isAbove && { key: `${key}.requests.${name}`, value: request, allowed: `at most the limit, ${limit}` };
-    });
-}

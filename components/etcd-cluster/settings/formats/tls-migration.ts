@@ -1,10 +1,10 @@
 /** Validation of `tlsMigration`. */
+import { EtcdTls, EtcdTlsStage, type EtcdTlsMigration } from "../types/tls";
 import { isInteger, isObjectName, isOneOf } from "../values/checks";
 import { fieldConflicts, fieldProblems, type Fields } from "../values/fields";
 import type { Problem } from "../values/problem";
-import { objectSetting } from "../values/setting";
 import { fieldsOf } from "../values/respell";
-import { EtcdTls, EtcdTlsStage, type EtcdTlsMigration } from "../types/tls";
+import { objectSetting } from "../values/setting";
 import { parseIssuer } from "./tls-issuer";
 
 const FIELDS: Fields<EtcdTlsMigration> = {

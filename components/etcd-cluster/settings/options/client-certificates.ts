@@ -1,11 +1,11 @@
 /** Which clients get a certificate from cert-manager. An Issuer signs only in its own namespace. */
-import type { EtcdClusterArgs } from "../types";
-import { input, type Options } from ".";
-import type { Problem } from "../values/problem";
 import { DEFAULT_NAMESPACE } from "../../names";
-import { parseIssuer } from "../formats/tls-issuer";
 import { isUnresolved } from "../../util/unresolved";
 import type { ClientLayout } from "../formats/clients";
+import { parseIssuer } from "../formats/tls-issuer";
+import type { EtcdClusterArgs } from "../types";
+import type { Problem } from "../values/problem";
+import { input, type Options } from ".";
 
 /** Whether the issuer can sign in every namespace. An unresolved Output is assumed to. */
 const isClusterScoped = (issuer: unknown): boolean =>

@@ -1,13 +1,11 @@
 /** Chooses each image: the user's, or else the stack's default. */
 import type * as pulumi from "@pulumi/pulumi";
 
+import { derive } from "../../util/unresolved";
+import { DEFAULT_IMAGES, ETCD_REPOSITORY, type DefaultImages } from "../formats/default-images";
+import { mirrored, selectVersion } from "../topics/images";
 import type { EtcdClusterArgs } from "../types";
 import type { Images } from ".";
-import type { Context } from "../../resources/shared/context";
-import { remember } from "../../resources/shared/remember";
-import { derive, known } from "../../util/unresolved";
-import { DEFAULT_IMAGES, ETCD_REPOSITORY, FORMAT_5_IMAGES, type DefaultImages } from "../formats/default-images";
-import { mirrored, selectVersion } from "../topics/images";
 
 export function selectImages(args: EtcdClusterArgs, defaults: pulumi.Input<DefaultImages> = DEFAULT_IMAGES): Images {
     const byDefault = (key: keyof DefaultImages): pulumi.Input<string> => derive(defaults, (plain) => plain[key]);
@@ -23,10 +21,4 @@ export function selectImages(args: EtcdClusterArgs, defaults: pulumi.Input<Defau
         rclone: fromBackup("image", mirrored(args, byDefault("rclone"))),
         node: fromBackup("nodeImage", mirrored(args, byDefault("node"))),
     };
-}
-
-/** The Stash's value is unknown only if this run does not create it. */
-export async function registerDefaultImages(context: Context): Promise<DefaultImages> {
-    const first = context.isFirst.then((isFirst) => (isFirst ? DEFAULT_IMAGES : FORMAT_5_IMAGES));
-    return (await known<DefaultImages>(remember(context, "default-images", first))) ?? first;
 }

@@ -5,9 +5,9 @@
  */
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdClusterArgs } from "../types";
-import type { SettingsTable } from "../topics";
 import { derive, type Plain } from "../../util/unresolved";
+import type { SettingsTable } from "../topics";
+import type { EtcdClusterArgs } from "../types";
 import type { Key, PlainArgs } from "../values/setting";
 
 type KeysWith<Trait> = { [K in Key]: SettingsTable[K] extends Trait ? K : never }[Key];

@@ -1,9 +1,9 @@
 /** Applies the defaults to valid arguments. */
-import type { EtcdClusterArgs } from "../types";
-import type { EtcdOptions, Options } from ".";
-import type { PlainArgs } from "../values/setting";
-import { EACH_SETTING } from "../topics";
 import type { DefaultImages } from "../formats/default-images";
+import { EACH_SETTING } from "../topics";
+import type { EtcdClusterArgs } from "../types";
+import type { PlainArgs } from "../values/setting";
+import type { EtcdOptions, Options } from ".";
 import { selectImages } from "./images";
 
 /** `checked` has the same values as `args`, with Outputs that resolve only if all arguments are valid. */

@@ -3,9 +3,9 @@
  * etcd bounds its raft log by a number of entries, not by bytes, so the numbers here assume that every entry is as large as a request may be.
  * All sizes are in bytes.
  */
-import type { EtcdOptions } from ".";
-import { parseQuantity } from "../values/quantity";
 import { formatMi, memoryFor, memoryForTinyKeys, volumeSizeFor } from "../formats/database-quota";
+import { parseQuantity } from "../values/quantity";
+import type { EtcdOptions } from ".";
 
 const MEBI = 2 ** 20;
 

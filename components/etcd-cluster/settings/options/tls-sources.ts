@@ -1,8 +1,6 @@
 /** Where certificates come from. During `tlsMigration` there are two sources: the members present one and also accept the other. */
+import { FIRST_CA } from "../topics/tls";
 import type { Options } from ".";
-
-/** The CA list of a cluster whose CA was never rotated. */
-export const FIRST_CA = [1];
 
 type TlsSettings = Pick<Options, "tls" | "tlsCaGenerations" | "tlsMigration">;
 

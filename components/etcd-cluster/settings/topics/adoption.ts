@@ -1,7 +1,7 @@
 /** Migration from a running cluster. */
 import { isHost, isListOf, type Check } from "../values/checks";
-import { BOOLEAN, RESTARTS, type Settings } from "../values/setting";
 import { address } from "../values/scalar-spelling";
+import { BOOLEAN, RESTARTS, type Settings } from "../values/setting";
 
 /** The URL of a member without TLS. */
 const isPlainUrl: Check = (value) => {
@@ -15,6 +15,8 @@ export const ADOPTION = {
         default: false,
         description:
             "[Adopt a running StatefulSet](docs/migration.md#adopt-the-statefulset) of the same name, with its data. Auth stays unchanged until you unset this",
+        details: "It must run etcd 3.3 or later without TLS. Requires `tls: off`",
+        needs: { tls: "off", version: "3.5.35" },
         change: `${RESTARTS}; unsetting it enables auth`,
     },
     joinExisting: {
@@ -26,6 +28,9 @@ export const ADOPTION = {
         fallback: [],
         description:
             "Client URLs of a running etcd cluster to [join instead of bootstrapping](docs/migration.md#migrate-without-downtime). Auth stays unchanged until you unset this",
+        details: "List all members. The new members get that cluster's data and users, so `rootPassword` must be its root password. Requires `tls: off`. A cluster that has already bootstrapped never joins another",
+        examples: [["http://etcd-0.etcd.old.svc:2379"], ["http://etcd-1.etcd.old.svc:2379"]],
+        needs: { tls: "off" },
         change: `${RESTARTS}; while it is set, the peer port is open to everyone and \`pulumi destroy\` is refused`,
     },
 } satisfies Partial<Settings>;

@@ -1,7 +1,7 @@
 /** etcd users for applications. */
-import { NO_RESTART, type Settings } from "../values/setting";
 import { derive } from "../../util/unresolved";
 import { CLIENTS_SETTING, clientsLayout, withClientDefaults } from "../formats/clients";
+import { NO_RESTART, type Settings } from "../values/setting";
 
 const USERS = "decides which users are created; access, admin and namespace may be Outputs";
 const GENERATIONS = "decides which users are generated";
@@ -9,6 +9,7 @@ const GENERATIONS = "decides which users are generated";
 export const CLIENTS = {
     clients: {
         ...CLIENTS_SETTING,
+        type: "Record<string, EtcdClient>",
         option: ({ clients }) => derive(clients, withClientDefaults),
         layout: {
             plain: {
@@ -21,7 +22,8 @@ export const CLIENTS = {
             facts: clientsLayout,
         },
         description: "etcd users for applications, by name",
-        example: { "clients.orders.access[0].prefix": "/orders/" },
+        details: "A name has up to 40 characters of a-z 0-9 -. Each client gets a Secret and a role with the permissions in `access`. Removing an entry deletes its user, role and Secret. Other users are never changed",
+        examples: [{ orders: { access: [{ prefix: "/orders/" }] } }, { orders: { admin: true, generations: [2, 1] } }],
         change: NO_RESTART,
     },
 } satisfies Partial<Settings>;

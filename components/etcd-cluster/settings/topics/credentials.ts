@@ -1,9 +1,9 @@
 /** Authentication, the root password, login tokens and the cluster token. */
-import { isInteger, isObjectName, isOneOf, isText, secondsIn } from "../values/checks";
-import { BOOLEAN, REFUSED, RESTARTS, type Settings } from "../values/setting";
-import { duration } from "../values/durations";
 import { PASSWORD_KEY } from "../../names";
 import { EtcdAuthTokenType } from "../types/credentials";
+import { isInteger, isObjectName, isOneOf, isText, secondsIn } from "../values/checks";
+import { duration } from "../values/durations";
+import { BOOLEAN, REFUSED, RESTARTS, type Settings } from "../values/setting";
 
 /** etcd's limit. An existing password may be longer, because older versions ignored the excess. */
 const PASSWORDS = "8 to 72 printable ASCII characters";
@@ -24,14 +24,17 @@ export const CREDENTIALS = {
         ...BOOLEAN,
         default: true,
         description: "Whether clients must log in",
+        details: "With `false`, everyone who can reach the client port has full access, so restrict it with `clientNamespaces` or `tlsClientAuth`. Users, roles and the root password are kept for when it is turned on again",
         change: RESTARTS,
     },
     authTokenType: {
         kind: "text",
+        type: "EtcdAuthTokenType",
         check: isOneOf(Object.values(EtcdAuthTokenType)),
         allowed: "simple or jwt",
         defaultText: "`simple`, or `jwt` with `joinExisting`; a stack that is older than this setting keeps `jwt`",
         description: "The kind of login token: `simple` or `jwt`",
+        details: "Clients that log in with a certificate use none. Tokens can be guessed while it changes",
         change: `${RESTARTS}, and [needs care](docs/clients.md#change-the-token-type)`,
     },
     authTokenTtl: {
@@ -41,6 +44,8 @@ export const CREDENTIALS = {
         allowed: "a whole number of seconds, minutes, hours or days from 10s to 365d, such as 24h",
         defaultText: `\`${DEFAULT_TOKEN_TTL.simple}\` for simple tokens, \`${DEFAULT_TOKEN_TTL.jwt}\` for JWTs`,
         description: "How long a login token is valid: a simple token after its last use, and a JWT after the login",
+        details: "From `10s` to `365d`",
+        examples: ["10m", "1h"],
         change: RESTARTS,
     },
     rootPassword: {
@@ -50,6 +55,7 @@ export const CREDENTIALS = {
         secret: true,
         defaultText: "generated",
         description: `Root password, ${PASSWORDS}. Set it with \`--secret\``,
+        examples: ["first-password", "second-password"],
         change: "is refused without `previousRootPassword`, unless it is the current password; with it, the password is rotated without a restart",
         refusal:
             "etcd would keep the old password while the Secret holds the new one. To rotate it, set previousRootPassword to the current password (pulumi stack output rootPassword --show-secrets). To use the PVCs of a destroyed stack, revert it and run pulumi up, which prints the step",
@@ -62,6 +68,8 @@ export const CREDENTIALS = {
         defaultText: "none",
         description:
             "The current password (the output `rootPassword`), during a rotation. The new password must not contain spaces. Set it with `--secret`, and unset it after `pulumi up` succeeds",
+        examples: ["first-password", "second-password"],
+        needs: { rootPassword: "third-password" },
         change: "lets the members replace this password with `rootPassword` or the generated one",
     },
     rootPasswordSecret: {
@@ -70,6 +78,8 @@ export const CREDENTIALS = {
         allowed: "the name of a Secret",
         defaultText: "none",
         description: "An existing Secret with the root password, instead of `rootPassword`",
+        details: "The stack never reads the Secret, so the output `rootPassword` is undefined. To rotate, write the new password, without spaces, to the key `rootPasswordSecretKey` and the old one to `previous`. Members apply it within a minute or two, without `pulumi up`",
+        examples: ["etcd-root", "from-vault"],
         change: `${RESTARTS}, and must keep the password`,
     },
     rootPasswordSecretKey: {
@@ -78,6 +88,8 @@ export const CREDENTIALS = {
         allowed: `a key of a Secret other than ${PREVIOUS_KEY}, made of A-Z a-z 0-9 . _ -`,
         default: PASSWORD_KEY,
         description: "The key that holds the password in `rootPasswordSecret`",
+        examples: ["etcd-root-password", "value"],
+        needs: { rootPasswordSecret: "etcd-root" },
         change: RESTARTS,
     },
     initialClusterToken: {
@@ -87,6 +99,8 @@ export const CREDENTIALS = {
         allowed: "1 to 64 characters of A-Z a-z 0-9 . _ -",
         defaultText: "generated",
         description: "Identifies the cluster's data; 1 to 64 characters of A-Z a-z 0-9 . _ -",
+        details: "Members refuse a volume with a different token, unless `confirmKeptVolumes` names it",
+        examples: ["orders", "sessions"],
         change: REFUSED,
         refusal:
             "it identifies the data on the volumes. To reuse PVCs from an earlier stack, destroy the cluster, which keeps the PVCs unless deletePvcsOnDestroy is set, and then pulumi up with their token. See docs/operations.md, 'Destroy and recreate'",
@@ -99,6 +113,8 @@ export const CREDENTIALS = {
         default: 0,
         description:
             "With `authTokenType: jwt`: generation of the key that signs login tokens. Raise it to rotate the key",
+        details: "During the rollout, members reject tokens that were signed with the other key, and clients log in again. The old key is deleted when all members have the new one",
+        examples: [1, 2],
         change: RESTARTS,
     },
 } satisfies Partial<Settings>;

@@ -1,13 +1,13 @@
 /** The etcd version and the container images. */
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdClusterArgs } from "../types";
-import { isImage, isOneOf, type Check } from "../values/checks";
-import { BOOLEAN, RESTARTS, type Settings } from "../values/setting";
-import { address, lowerCase } from "../values/scalar-spelling";
 import { derive } from "../../util/unresolved";
 import { DEFAULT_IMAGES, ETCD_REPOSITORY } from "../formats/default-images";
 import { isSupportedVersion, SUPPORTED_VERSIONS, SUPPORTED_VERSIONS_SHORT, versionOfImage } from "../formats/versions";
+import type { EtcdClusterArgs } from "../types";
+import { isImage, isOneOf, type Check } from "../values/checks";
+import { address, lowerCase } from "../values/scalar-spelling";
+import { BOOLEAN, RESTARTS, type Settings } from "../values/setting";
 
 const { version: VERSION, kubectl: KUBECTL } = DEFAULT_IMAGES;
 const TOOLBOX = "docker.io/library/busybox:1.37.0-musl";
@@ -43,6 +43,8 @@ export const IMAGES = {
         // An older stack may run another patch; see `options.images.version`.
         option: (args) => selectVersion(args, VERSION),
         description: `etcd version: ${SUPPORTED_VERSIONS_SHORT}`,
+        details: `In full: ${SUPPORTED_VERSIONS}. An unfinished upgrade can always be reverted`,
+        examples: ["3.7.3", "3.7.4"],
         change: `${RESTARTS}; skipping a minor version is refused, and so is a minor downgrade without \`allowDowngrade\``,
     },
     allowVulnerableVersion: {
@@ -50,6 +52,7 @@ export const IMAGES = {
         default: false,
         description:
             "Allow a `version` with [known vulnerabilities](SECURITY.md#etcd-versions-with-known-vulnerabilities). Not needed to upgrade from one",
+        details: "CVE-2026-73499 lets a user who can read one key watch every later key, and CVE-2026-73500 lets anyone who reaches a TLS port exhaust memory",
         change: "has no effect by itself",
     },
     allowDowngrade: {
@@ -57,6 +60,7 @@ export const IMAGES = {
         default: false,
         description:
             "Allow a [downgrade by one minor version](docs/operations.md#downgrade-etcd): 3.7 to 3.6, or 3.6 to 3.5. Unset it afterwards",
+        details: "The members convert their data (`etcdctl downgrade`) and then restart one at a time. If etcd refuses, no member restarts and `pulumi up` reports why",
         change: "has no effect by itself",
     },
     image: {
@@ -65,6 +69,8 @@ export const IMAGES = {
         allowed: `an image reference such as ${ETCD_REPOSITORY}:v${VERSION}`,
         defaultText: `\`${ETCD_REPOSITORY}:v<version>\``,
         description: "Image with `etcd` and `etcdctl` on its PATH. It needs no shell",
+        details: "It may have a digest",
+        examples: [`registry.example.org/etcd:v${VERSION}`, `mirror.example.org/etcd:v${VERSION}`],
         change: RESTARTS,
     },
     toolboxImage: {
@@ -74,6 +80,7 @@ export const IMAGES = {
         defaultText: `\`${TOOLBOX}\``,
         option: (args) => args.toolboxImage ?? mirrored(args, TOOLBOX),
         description: "Image with a static `/bin/busybox`",
+        examples: ["registry.example.org/busybox:1.37.0", "mirror.example.org/busybox:1.37.0"],
         change: RESTARTS,
     },
     kubectlImage: {
@@ -82,6 +89,7 @@ export const IMAGES = {
         allowed: `an image reference such as ${KUBECTL}`,
         defaultText: `\`${KUBECTL}\` in a new stack`,
         description: "Image with `/bin/kubectl`",
+        examples: ["registry.example.org/kubectl:1", "mirror.example.org/kubectl:1"],
         change: RESTARTS,
     },
     imagePullPolicy: {
@@ -100,6 +108,7 @@ export const IMAGES = {
         defaultText: "none",
         description:
             "[Mirror](docs/production.md#private-registries) that holds the default images under their full names, as in `<imageRegistry>/docker.io/library/busybox`. It does not apply to images that you set",
+        examples: ["registry.example.org", "mirror.example.org"],
         change: RESTARTS,
     },
 } satisfies Partial<Settings>;

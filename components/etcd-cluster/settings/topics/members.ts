@@ -1,13 +1,13 @@
 /** Member count, name, resources and placement. */
+import { DEFAULT_NAMESPACE, MAX_REPLICAS } from "../../names";
+import { derive } from "../../util/unresolved";
+import { formatMi, memoryForTinyKeys } from "../formats/database-quota";
+import { resourcesSetting, withDefaultResources, type Resources } from "../formats/resources";
+import { EtcdAffinity } from "../types/pods";
 import { isDnsLabel, isInteger, isOneOf, isServiceName, isText } from "../values/checks";
 import { canonicalSize } from "../values/quantity";
 import { REFUSED, RESTARTS, type Settings } from "../values/setting";
-import { DEFAULT_NAMESPACE, MAX_REPLICAS } from "../../names";
-import { EtcdAffinity } from "../types/pods";
-import { resourcesSetting, withDefaultResources, type Resources } from "../formats/resources";
-import { formatMi, memoryForTinyKeys } from "../formats/database-quota";
 import { quotaOf } from "./storage";
-import { derive } from "../../util/unresolved";
 
 const REPLICAS = 3;
 
@@ -34,6 +34,8 @@ export const MEMBERS = {
         allowed: `an integer from 1 to ${MAX_REPLICAS}`,
         default: REPLICAS,
         description: `Number of members, 1 to ${MAX_REPLICAS}`,
+        details: "An even number tolerates no more failures than the odd number below it. New members join as learners",
+        examples: [1, 5],
         change: "adds or removes one member at a time, without restarts",
     },
     initialClusterSize: {
@@ -45,6 +47,7 @@ export const MEMBERS = {
         option: ({ initialClusterSize = INITIAL_CLUSTER_SIZE, replicas = REPLICAS }) =>
             derive(initialClusterSize, (size) => Math.min(size, replicas)),
         description: "Number of members that bootstrap the cluster together. The rest join later",
+        examples: [1, 2],
         change: "has no effect after bootstrap",
     },
     name: {
@@ -54,6 +57,7 @@ export const MEMBERS = {
         allowed: `a DNS label of at most ${NAME_LIMIT} characters of a-z 0-9 -, starting with a letter and not ending with -`,
         default: "infra-etcd-cluster",
         description: `Name of the StatefulSet and prefix of all other objects; a DNS label of at most ${NAME_LIMIT} characters`,
+        examples: ["orders", "sessions"],
         change: REFUSED,
         refusal:
             "it is the name of the StatefulSet and its PVCs. Keep the name, or create a new stack and move the data",
@@ -64,6 +68,8 @@ export const MEMBERS = {
         allowed: "a DNS label of at most 63 characters of a-z 0-9 -, not starting or ending with -",
         default: DEFAULT_NAMESPACE,
         description: "Namespace of the cluster. It must exist",
+        details: "The same program may create it: pass `namespace.metadata.name`",
+        examples: ["etcd", "platform"],
         change: REFUSED,
         refusal: "PVCs cannot move between namespaces. Keep the namespace, or create a new stack and move the data",
     },
@@ -77,14 +83,17 @@ export const MEMBERS = {
             ),
         description:
             "Requests and limits of the etcd container ([sizing](docs/production.md#sizing)). For a busy cluster, start with 4 CPUs and 4Gi. Omitted values keep their defaults",
+        details: "The defaults fit a laptop, and are adjusted so that no request exceeds its limit",
         change: RESTARTS,
     },
     affinity: {
         kind: "text",
+        type: "EtcdAffinity",
         check: isOneOf(Object.values(EtcdAffinity)),
         allowed: "soft, hard or none",
         default: EtcdAffinity.Soft,
         description: "Spread members across nodes: `soft` (preferred), `hard` (one member per node) or `none`",
+        details: "With `hard`, the preview says how many nodes are needed, but does not check that they exist",
         change: RESTARTS,
     },
     restartTrigger: {
@@ -93,6 +102,8 @@ export const MEMBERS = {
         allowed: "any value, such as a date: up to 100 printable ASCII characters",
         defaultText: "none",
         description: "Any value, such as a date, to restart the members",
+        details: "It replaces `kubectl rollout restart`, which has no effect on this StatefulSet. Unsetting it is a change too",
+        examples: ["2027-01-01", "again"],
         change: RESTARTS,
     },
 } satisfies Partial<Settings>;

@@ -1,11 +1,11 @@
 /** Alerts and dashboard. */
-import { isText } from "../values/checks";
-import { fieldProblems, type Fields } from "../values/fields";
-import { BOOLEAN, LABELS, NO_RESTART, objectSetting, type Settings } from "../values/setting";
-import { fieldsOf } from "../values/respell";
-import { address } from "../values/scalar-spelling";
 import { derive, type Plain } from "../../util/unresolved";
 import type { EtcdMonitoring } from "../types/monitoring";
+import { isText } from "../values/checks";
+import { fieldProblems, type Fields } from "../values/fields";
+import { fieldsOf } from "../values/respell";
+import { address } from "../values/scalar-spelling";
+import { BOOLEAN, LABELS, NO_RESTART, objectSetting, type Settings } from "../values/setting";
 
 const FIELDS: Fields<EtcdMonitoring> = {
     enabled: { ...BOOLEAN, required: true },
@@ -31,6 +31,7 @@ export const MONITORING = {
             fieldsOf(FIELDS),
             (value) => fieldProblems("monitoring", value, FIELDS),
         ),
+        type: "EtcdMonitoring",
         option: ({ monitoring }) => derive(monitoring, (given) => (given?.enabled ? withDefaults(given) : undefined)),
         layout: {
             plain: {
@@ -41,7 +42,9 @@ export const MONITORING = {
         },
         description:
             "[Alerts and a dashboard](docs/monitoring.md) for the Prometheus operator and Grafana. Requires `monitoringNamespace`",
-        example: { "monitoring.enabled": "true", monitoringNamespace: "monitoring" },
+        details: "If the operator's CRDs are missing, `pulumi up` fails with an error that says so, but etcd still runs",
+        examples: [{ enabled: true }, { enabled: true, labels: { release: "prometheus" } }],
+        needs: { monitoringNamespace: "monitoring" },
         change: NO_RESTART,
     },
 } satisfies Partial<Settings>;

@@ -1,11 +1,11 @@
 /** Services and network policies. */
 import { isIP } from "net";
 
-import { isDnsLabel, isDomain, isHost, isInteger, isLabelName, isListOf, isOneOf, type Check } from "../values/checks";
-import { ANNOTATIONS, BOOLEAN, IN_PLACE, RESTARTS, type Settings } from "../values/setting";
-import { hostName } from "../values/scalar-spelling";
-import { ClientServiceType, Egress } from "../types/network";
 import { MEMBER_SERVICES } from "../formats/member-services";
+import { ClientServiceType, Egress } from "../types/network";
+import { isDnsLabel, isDomain, isHost, isInteger, isLabelName, isListOf, isOneOf, type Check } from "../values/checks";
+import { hostName } from "../values/scalar-spelling";
+import { ANNOTATIONS, BOOLEAN, IN_PLACE, RESTARTS, type Settings } from "../values/setting";
 
 /** An IPv4 or IPv6 range. */
 const isCidr: Check = (value) => {
@@ -14,9 +14,12 @@ const isCidr: Check = (value) => {
     return String(Number(bits)) === bits && Number(bits) <= max;
 };
 
+const CIDR_EXAMPLES = [["192.0.2.0/24"], ["198.51.100.0/24", "2001:db8::/32"]];
+
 export const NETWORK = {
     clientServiceType: {
         kind: "text",
+        type: "ClientServiceType",
         check: isOneOf(Object.values(ClientServiceType)),
         allowed: "ClusterIP, NodePort or LoadBalancer",
         default: ClientServiceType.ClusterIP,
@@ -29,11 +32,14 @@ export const NETWORK = {
         allowed: "an integer from 30000 to 32767",
         defaultText: "chosen by Kubernetes",
         description: "Node port of the client Service, 30000 to 32767. Requires `NodePort` or `LoadBalancer`",
+        examples: [30379, 30380],
+        needs: { clientServiceType: "LoadBalancer" },
         change: IN_PLACE,
     },
     serviceAnnotations: {
         ...ANNOTATIONS,
         description: "Annotations of the client Service",
+        details: "Many clouds use them to configure the load balancer",
         change: IN_PLACE,
     },
     loadBalancerSourceRanges: {
@@ -43,6 +49,9 @@ export const NETWORK = {
         defaultText: "any address",
         fallback: [],
         description: "CIDR ranges that may connect to the load balancers. Requires `LoadBalancer`",
+        details: "The preview warns about a load balancer that has no ranges, class or internal annotation",
+        examples: CIDR_EXAMPLES,
+        needs: { clientServiceType: "LoadBalancer" },
         change: IN_PLACE,
     },
     loadBalancerClass: {
@@ -51,16 +60,20 @@ export const NETWORK = {
         allowed: "a load balancer class such as service.k8s.aws/nlb",
         defaultText: "the Kubernetes cluster's default",
         description: "Load balancer implementation. Requires `LoadBalancer`",
+        examples: ["service.k8s.aws/nlb", "example.org/internal"],
+        needs: { clientServiceType: "LoadBalancer" },
         change: "needs an intermediate `pulumi up` without a load balancer",
     },
     memberServices: {
         ...MEMBER_SERVICES,
+        type: "EtcdMemberServices",
         layout: {
             plain: { memberServices: "decides whether the Services are created; its fields may be Outputs" },
             facts: ({ memberServices }) => memberServices !== undefined,
         },
         description: "[One Service per member](docs/clients.md#clients-outside-the-kubernetes-cluster)",
-        example: { "memberServices.type": "LoadBalancer", "memberServices.host": "etcd-%d.example.org" },
+        details: "They are for external clients that do their own load balancing. The output `externalEndpoints` lists their URLs. With `tls: generated` or `cert-manager`, the certificate includes their hosts",
+        examples: [{ type: "LoadBalancer", host: "etcd-%d.example.org" }],
         change: IN_PLACE,
     },
     stableAddresses: {
@@ -69,6 +82,7 @@ export const NETWORK = {
         plain: "decides whether the Services are created",
         description:
             "Give the members addresses that survive a restart, which [shortens restarts](docs/operations.md#dns-caches)",
+        details: "It creates nine ClusterIP Services, and requires certificates that the program defines, or `tls: off`",
         change: `${RESTARTS} and changes the output \`endpoints\`; after you unset it, the earlier endpoints stop working`,
     },
     clientNamespaces: {
@@ -78,7 +92,8 @@ export const NETWORK = {
         defaultText: "any namespace",
         fallback: [],
         description: "Namespaces that may reach the client port. Requires `ClusterIP` or `clientCidrs`",
-        example: { "clientNamespaces[0]": "apps" },
+        details: "The network must enforce NetworkPolicies. The members and the rollout always have access",
+        examples: [["apps"], ["shop"]],
         change: IN_PLACE,
     },
     clientCidrs: {
@@ -89,6 +104,8 @@ export const NETWORK = {
         fallback: [],
         description:
             "CIDR ranges that may reach the client port besides `clientNamespaces`, for clients on the host network or outside",
+        details: "A client on the host network, such as a kube-apiserver, has its node's address and belongs to no namespace",
+        examples: CIDR_EXAMPLES,
         change: IN_PLACE,
     },
     monitoringNamespace: {
@@ -97,16 +114,19 @@ export const NETWORK = {
         allowed: "the name of a namespace",
         defaultText: "none",
         description: "Namespace that may reach the metrics port, 2381",
+        examples: ["monitoring", "prometheus"],
         change: IN_PLACE,
     },
     egress: {
         kind: "text",
+        type: "Egress",
         plain: "decides whether the egress policy is created",
         check: isOneOf(Object.values(Egress)),
         allowed: "open or restricted",
         default: Egress.Open,
         description:
             "Outgoing connections: `open`, or `restricted` to [DNS, the members and the API server](docs/production.md#default-deny-namespaces)",
+        details: "Use `restricted` in a namespace that denies all traffic by default",
         change: IN_PLACE,
     },
     apiServerCidrs: {
@@ -117,6 +137,8 @@ export const NETWORK = {
         fallback: [],
         description:
             "CIDR ranges of the Kubernetes API server; pods may reach all their TCP ports. Requires `egress: restricted`",
+        examples: CIDR_EXAMPLES,
+        needs: { egress: "restricted" },
         change: IN_PLACE,
     },
     externalHost: {
@@ -126,6 +148,8 @@ export const NETWORK = {
         allowed: "a host name or an IP address",
         defaultText: "none",
         description: "Host name or IP address that external clients connect to. It goes into the certificate",
+        details: "It also goes into the output `externalEndpoint`. Without it, that output is only the port, and external clients cannot verify the members",
+        examples: ["etcd.example.org", "192.0.2.7"],
         change: IN_PLACE,
     },
     clusterDomain: {
@@ -135,6 +159,8 @@ export const NETWORK = {
         allowed: "a lower-case DNS domain such as cluster.local",
         default: "cluster.local",
         description: "DNS domain of the Kubernetes cluster",
+        examples: ["east.example.org", "west.example.org"],
+        needs: { tls: "off" },
         change: `is refused with TLS; without TLS, it ${RESTARTS} and updates the URLs in the member list`,
         refusal:
             "the member certificate is issued for names in this domain, so the members could not verify each other. Keep the domain, or create a new stack and move the data",

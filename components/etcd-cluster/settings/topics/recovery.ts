@@ -1,8 +1,8 @@
 /** Requests to recover from a lost quorum or a volume rollback. */
-import { isInteger, isText } from "../values/checks";
-import type { Settings } from "../values/setting";
 import { MAX_REPLICAS } from "../../names";
 import { isConfirmation, isInStore } from "../formats/recovery-points";
+import { isInteger, isText } from "../values/checks";
+import type { Settings } from "../values/setting";
 
 const isFileName = isText(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, 128);
 
@@ -15,6 +15,8 @@ export const RECOVERY = {
         defaultText: "none",
         unset: -1,
         description: "Ordinal of the member to recover from after a lost quorum. Unset it afterwards",
+        details: "That member restarts as a one-member cluster, and the others rejoin with empty data. The request runs once; unset it and set it again for another recovery",
+        examples: [0, 1],
         change: "requests one recovery, which is refused while the cluster has a quorum unless `confirmRollback` is set",
     },
     recoverSnapshot: {
@@ -26,6 +28,9 @@ export const RECOVERY = {
         defaultText: "none",
         description:
             "With `recoverFrom`, restore a backup (`backup:latest`, `backup:TIME`, `backup:NAME`), a point of the [continuous backups](docs/continuous-backups.md) (`archive:latest`, `archive:TIME`, `archive:REVISION`, `archive:NAME`) or a snapshot file on that member's volume instead of using its data. Unset it together with `recoverFrom`",
+        details: "`backup:latest` is the newest verified backup, and `backup:2026-11-27T03:00:00Z` the newest at or before that UTC time. A file must be in the volume's root directory",
+        examples: ["snapshot.db"],
+        needs: { recoverFrom: 0 },
         change: "requests a new recovery",
     },
     confirmRollback: {
@@ -35,6 +40,9 @@ export const RECOVERY = {
         defaultText: "none",
         description:
             "Confirms that a serving cluster is rolled back to the backup that `recoverSnapshot` selects. `pulumi up` prints the value, which works once",
+        details: "The value names the backup and the cluster ID. Without it, `pulumi up` changes nothing",
+        examples: ["20261127T030000Z-48211-0b2c0000-0000-4000-8000-000000000000@cdf818194e3a8c32"],
+        needs: { recoverFrom: 0, recoverSnapshot: "backup:latest", backup: { schedule: "@daily", volume: "backups" } },
         change: "stops client writes, takes a safety backup and restores, if the value matches",
     },
     acceptVolumes: {
@@ -43,6 +51,8 @@ export const RECOVERY = {
         allowed: "any value not used before, such as a date: 1 to 64 characters of A-Z a-z 0-9 . _ -",
         defaultText: "none",
         description: "Any new value, such as a date. Confirms that all volumes were rolled back on purpose",
+        details: "Writes after the volume snapshots were taken are lost. A value that was already set when a member was fenced has no effect. It is not needed while the cluster has a quorum, because a rolled-back member is then replaced",
+        examples: ["2027-01-01", "again"],
         change: "starts only the fenced members, on their volumes",
     },
     confirmEmptyCluster: {
@@ -52,6 +62,7 @@ export const RECOVERY = {
         defaultText: "none",
         description:
             "Confirms that a stack which has lost its namespace or all its state starts again without data. `pulumi up` prints the value, which works once",
+        examples: ["0b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8", "1b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8"],
         change: "bootstraps an empty cluster, if the value matches and all volumes are empty",
     },
     confirmKeptVolumes: {
@@ -61,6 +72,7 @@ export const RECOVERY = {
         defaultText: "none",
         description:
             "Confirms that a new stack continues with the data that `pulumi destroy` has kept. `pulumi up` prints the value, which works only for those PVCs",
+        examples: ["0-0b2c6f1e", "0-0b2c6f1e,1-7a5d2f90"],
         change: "starts the members on the PVCs that it names, and gives root this stack's password",
     },
 } satisfies Partial<Settings>;

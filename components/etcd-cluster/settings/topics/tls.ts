@@ -1,13 +1,15 @@
 /** TLS for clients and between members. */
-import { areDistinct, isHost, isInteger, isListOf, isOneOf, isText, type Check } from "../values/checks";
-import { BOOLEAN, NO_RESTART, RESTARTS, type Settings } from "../values/setting";
-import { period } from "../values/durations";
-import { choice, hostName, rewritten } from "../values/scalar-spelling";
-import { FIRST_CA } from "../options/tls-sources";
 import { derive } from "../../util/unresolved";
-import { EtcdTls } from "../types/tls";
 import { parseIssuer } from "../formats/tls-issuer";
 import { TLS_MIGRATION } from "../formats/tls-migration";
+import { EtcdTls } from "../types/tls";
+import { areDistinct, isHost, isInteger, isListOf, isOneOf, isText, type Check } from "../values/checks";
+import { period } from "../values/durations";
+import { choice, hostName, rewritten } from "../values/scalar-spelling";
+import { BOOLEAN, NO_RESTART, RESTARTS, type Settings } from "../values/setting";
+
+/** The CA list of a cluster whose CA was never rotated. */
+export const FIRST_CA = [1];
 
 /** Distinct CA generations. The list is short because members and clients load every CA in it. */
 const isCaList = isListOf(isInteger(1, 999_999), 3, (items) => items.length > 0 && areDistinct(items));
@@ -25,12 +27,14 @@ const MIGRATES = "needs `tlsMigration`";
 export const TLS = {
     tls: {
         kind: "text",
+        type: "EtcdTls",
         plain: "decides which certificates are created",
         check: isOneOf(Object.values(EtcdTls)),
         allowed: "off, generated, secret or cert-manager",
         default: EtcdTls.Generated,
         description:
             "Source of the certificates: `generated` (a private CA, renewed by `pulumi up`), `secret` (from `tlsSecret`), `cert-manager`, or `off` for plain HTTP",
+        examples: ["cert-manager", "off"],
         change: MIGRATES,
     },
     tlsSecret: {
@@ -39,6 +43,9 @@ export const TLS = {
         allowed: "the name of a Secret",
         defaultText: "none",
         description: "With `tls: secret`: an existing Secret with `ca.crt`, `tls.crt` and `tls.key`",
+        details: "Members load new contents without a restart",
+        examples: ["etcd-tls", "from-vault"],
+        needs: { tls: "secret" },
         change: MIGRATES,
     },
     tlsIssuer: {
@@ -49,12 +56,16 @@ export const TLS = {
         defaultText: "a private CA that cert-manager creates",
         description:
             "With `tls: cert-manager`: the issuer, as the `NAME` of an Issuer, `ClusterIssuer/NAME` or `KIND.GROUP/NAME`",
+        details: "It must write its CA to `ca.crt` in the Secret, which CA and Vault issuers do and ACME issuers do not. The default CA is in the Secret `<name>-ca`",
+        examples: ["ClusterIssuer/company", "team"],
+        needs: { tls: "cert-manager" },
         change: MIGRATES,
     },
     tlsClientAuth: {
         ...BOOLEAN,
         default: false,
         description: "Require client certificates signed by the CA (mTLS). The common name is the etcd user",
+        details: "A client that also logs in acts as the user of its login",
         change: RESTARTS,
     },
     tlsExtraNames: {
@@ -66,7 +77,8 @@ export const TLS = {
         defaultText: "none",
         option: ({ tlsExtraNames = [] }) => derive(tlsExtraNames, (names) => names.map((name) => name.toLowerCase())),
         description: "More host names and IP addresses for the members' certificate",
-        example: { "tlsExtraNames[0]": "etcd.example.org" },
+        details: "It requires `tls: generated` or `cert-manager`. A name may start with `*.`",
+        examples: [["etcd.example.org"], ["192.0.2.7"]],
         change: `${NO_RESTART}; the new certificate is served within a minute or two`,
     },
     tlsLifetime: {
@@ -74,6 +86,8 @@ export const TLS = {
         ...period("1h", "5y", "4y"),
         defaultText: "`4y`; a stack that is older than this setting keeps `825d`",
         description: "With `tls: generated`: how long the members' and the clients' certificates are valid",
+        details: "From `1h` to `5y`. The first `pulumi up` after a year renews them, or after half their life if that is shorter. Apple's TLS libraries accept at most `825d`",
+        examples: ["825d", "5y"],
         change: `${NO_RESTART}, unless the CA must be reissued because it would expire first`,
     },
     tlsCaGenerations: {
@@ -85,13 +99,17 @@ export const TLS = {
         fallback: FIRST_CA,
         description:
             "With `tls: generated`: the CA generations. The first signs, and all are trusted. To rotate the CA, apply `[1,2]`, `[2,1]` and `[2]` in turn. With cert-manager: one number, which only a TLS migration changes",
+        details: "Each generation is a separate CA, and `caCert` includes all of them. Give clients the new `caCert` after the first step. A removed CA is deleted when no member uses it",
+        examples: [[1, 2], [2, 1]],
         change: `${RESTARTS}; a step that would break trust between members is refused`,
     },
     tlsMigration: {
         ...TLS_MIGRATION,
+        type: "EtcdTlsMigration",
         plain: "decides which certificates are created",
         description: "The `stage` and the previous settings while you turn TLS on or change its source",
-        example: { "tlsMigration.stage": "prepare", "tlsMigration.from": "off" },
+        details: "Apply the stages `prepare` and `switch`, move the clients, and then unset it. See docs/tls-and-secrets.md, 'Change TLS on a running cluster'",
+        examples: [{ stage: "prepare", from: "off" }, { stage: "switch", from: "off" }],
         change: `${RESTARTS}; skipping a stage is refused`,
     },
 } satisfies Partial<Settings>;

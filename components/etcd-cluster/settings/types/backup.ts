@@ -1,4 +1,3 @@
-// Scheduled backups.
 import type * as pulumi from "@pulumi/pulumi";
 
 /** Whether a scale-down, a storage migration or a change of the etcd image waits for a verified backup. */
@@ -195,16 +194,4 @@ export interface EtcdBackupKeep {
     daily?: pulumi.Input<number>;
     /** Number of weeks for which the newest backup is kept. Defaults to 4. */
     weekly?: pulumi.Input<number>;
-}
-
-export interface BackupArgs {
-    /**
-     * Scheduled backups, taken by a CronJob that is independent of the members. Each backup is uploaded, downloaded again,
-     * restored into a temporary etcd and compared with the live cluster. Only then does it count, and older backups are deleted.
-     * The schedule determines how many writes you lose if all volumes are lost.
-     * Changing it restarts no members.
-     * Its fields may be Outputs, but not the object itself, which decides whether the backup objects are created.
-     * @default none
-     */
-    backup?: EtcdBackup;
 }

@@ -1,4 +1,3 @@
-// etcd users for applications.
 import type * as pulumi from "@pulumi/pulumi";
 
 /** How an application logs in. */
@@ -50,17 +49,6 @@ export interface EtcdClient {
      * It cannot be an Output, because it decides which users are generated.
      */
     generations?: number[];
-}
-
-export interface ClientArgs {
-    /**
-     * etcd users for applications, by name (up to 40 characters of a-z 0-9 -). Each gets a Secret and a role with the permissions
-     * in `access`. Removing an entry deletes its user, role and Secret. Users that were created by hand are never changed.
-     * Changing it restarts no members.
-     * The map and its entries cannot be Outputs, because they decide which users are created.
-     * @default none
-     */
-    clients?: Record<string, EtcdClient>;
 }
 
 /** Where an application finds its login. The password and the certificates are only in the Secret. */

@@ -1,4 +1,3 @@
-// Alerts and dashboard.
 import type * as pulumi from "@pulumi/pulumi";
 
 /** Alerts and a dashboard. */
@@ -15,16 +14,4 @@ export interface EtcdMonitoring {
     labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /** URL of a browsable copy of this repository, for the runbook links in alerts. By default the links are relative paths. */
     documents?: pulumi.Input<string>;
-}
-
-export interface MonitoringArgs {
-    /**
-     * A PodMonitor, alerts and a dashboard, which the Prometheus operator and Grafana discover automatically. Requires
-     * `monitoringNamespace`. If the operator's CRDs are missing, `pulumi up` fails with an error that says so, but etcd still
-     * runs.
-     * Changing it restarts no members.
-     * Its fields may be Outputs, but not the object itself, which decides whether the monitoring objects are created.
-     * @default none
-     */
-    monitoring?: EtcdMonitoring;
 }

@@ -1,7 +1,7 @@
 /** Refuses Outputs where the value decides which resources exist. Pulumi needs to know those before any Output resolves. */
+import { isOutputOrPromise, isUnresolved } from "../../util/unresolved";
 import type { Problem } from "../values/problem";
 import type { AnySetting, Key } from "../values/setting";
-import { isOutputOrPromise, isUnresolved } from "../../util/unresolved";
 
 /** One problem for each Output in `value` that must be a plain value. */
 export function outputProblems(key: Key, { plain, layout }: AnySetting, value: unknown): Problem[] {

@@ -1,9 +1,9 @@
 /** Reports an argument that is not a setting, and names the setting that the user probably meant. */
+import { ALLOWED_FLAGS } from "../formats/flags-allowed";
+import { KEYS } from "../topics";
 import { HIDDEN, type Problem } from "../values/problem";
 import type { Key } from "../values/setting";
 import { closest, didYouMean } from "../values/suggestions";
-import { KEYS } from "../topics";
-import { ALLOWED_FLAGS } from "../formats/flags-allowed";
 
 /** What Bitnami's chart, other Helm charts, Kubernetes and etcd call our settings. */
 const OTHER_NAMES: Partial<Record<Key, string[]>> = {

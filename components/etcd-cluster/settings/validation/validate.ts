@@ -2,31 +2,24 @@
  * Validates the arguments before any resource is registered. One error lists every problem with its key, value and fix, so that
  * users do not find them one preview at a time.
  */
+import { isUnresolved } from "../../util/unresolved";
+import { CHECKS } from "../checks";
+import { findingsOf } from "../checks/findings";
+import type { OptionKey } from "../options";
+import { resolve } from "../options/resolve";
+import { EACH_SETTING, KEYS } from "../topics";
 import type { EtcdClusterArgs } from "../types";
 import { isRecord } from "../values/checks";
 import { entryProblems } from "../values/entries";
-import { findingsOf } from "../checks/findings";
-import type { OptionKey } from "../options";
-import { errorOf, HIDDEN, type Problem } from "../values/problem";
+import { HIDDEN, type Problem } from "../values/problem";
 import type { AnySetting, Key, PlainArgs } from "../values/setting";
-import { CHECKS, EACH_SETTING, KEYS } from "../topics";
-import { isUnresolved } from "../../util/unresolved";
-import { resolve } from "../options/resolve";
 import { outputProblems } from "./plain-values";
 import { withUnitAdvice } from "./unit-advice";
 import { unknownSetting } from "./unknown-settings";
 
-/** Throws one pulumi.RunError that lists every problem. */
-export function validate(args: EtcdClusterArgs): void {
-    const problems = problemsOf(args);
-    if (problems.length > 0) {
-        throw errorOf(problems);
-    }
-}
-
 /**
  * Unknown arguments first, then invalid values, then conflicts. Empty if the arguments are valid. Whatever depends on the value of
- * an Output is left to awaited.ts.
+ * an Output is left to update/arguments/awaited.ts.
  */
 export function problemsOf(given: EtcdClusterArgs): Problem[] {
     const args: unknown = given;

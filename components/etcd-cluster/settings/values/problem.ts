@@ -1,6 +1,4 @@
 /** An invalid argument, and the error that lists all of them. */
-import * as pulumi from "@pulumi/pulumi";
-
 import { isUnresolved } from "../../util/unresolved";
 import { describeInvisible, printable } from "./characters";
 
@@ -12,15 +10,12 @@ export type Problem = { key: string; value: unknown } & (
 /** Replaces a value that may be a secret. */
 export const HIDDEN = "(not shown)";
 
-/** Builds a RunError, which the engine prints without a stack trace. */
-export function errorOf(problems: Problem[]): pulumi.RunError {
-    const lines = problems.map(formatProblem);
-    return new pulumi.RunError(
-        [`the etcd cluster's configuration has ${countOf(problems.length)}:`, ...lines, "Nothing was changed."].join(
-            "\n",
-        ),
-    );
-}
+export const formatProblems = (problems: Problem[]): string =>
+    [
+        `the etcd cluster's configuration has ${countOf(problems.length)}:`,
+        ...problems.map(formatProblem),
+        "Nothing was changed.",
+    ].join("\n");
 
 export function formatProblem({ key, value, allowed, fix }: Problem): string {
     const line = `  ${formatKey(key)} is ${formatValue(value)}${fix ? `. ${fix}` : `; allowed: ${allowed}`}`;

@@ -1,9 +1,9 @@
-/** The type of an entry in a feature's settings table, and parts that several entries share. */
-import type { EtcdClusterArgs } from "../types";
+/** The declaration of a setting, and the parts that many declarations share. */
 import type { Plain } from "../../util/unresolved";
+import type { EtcdClusterArgs } from "../types";
 import { isAnnotations, isBoolean, isLabels, isRecord, type Check } from "./checks";
-import type { Problem } from "./problem";
 import { annotations, labels } from "./map-spelling";
+import type { Problem } from "./problem";
 import type { Rule } from "./respell";
 import type { Spelling } from "./scalar-spelling";
 
@@ -53,19 +53,25 @@ interface Derived {
 
 interface Common<K extends Key> extends Rule {
     kind: KindOf<Value<K>>;
+    /** The argument's TypeScript type, if `kind` does not determine it. It may name any type of ../types. */
+    type?: string;
     /** Validates the value alone. An Output is validated when it resolves. */
     check: Check;
     /** Describes the valid values in the error message. */
     allowed: string;
     /** For an object: reports problems by field instead of one problem for the whole value. It may find none. */
     problems?: (value: unknown) => Problem[];
-    /** One line of Markdown for docs/configuration.md and Pulumi.yaml. Links are relative to the repository root. */
+    /** One line of Markdown for the manual, Pulumi.yaml and the argument's doc comment. Links start at the repository root. */
     description: string;
-    /** Paths and values for `pulumi config set --path`. Together they must be a valid configuration; a test checks that. */
-    example?: Record<string, string>;
+    /** Further sentences, only for the doc comment. */
+    details?: string;
+    /** Valid values. Tests set each one and change it to the next. A boolean, or a text with a list of choices, needs none. */
+    examples?: readonly Partial<Value<K>>[];
+    /** The other settings without which the examples are invalid. */
+    needs?: PlainArgs;
     /** Completes the sentence "A change ...". */
     change: string;
-    /** Makes the setting immutable (see validation/changes.ts), and says why and what to do instead. */
+    /** Makes the setting immutable (see update/guards/index.ts), and says why and what to do instead. */
     refusal?: string;
     /** The option of an omitted argument, if Pulumi.yaml cannot declare it as `default`. */
     fallback?: Value<K>;
@@ -80,14 +86,17 @@ interface Common<K extends Key> extends Rule {
 
 export type Setting<K extends Key> = Common<K> & (Fixed<K> | Derived);
 
-/** An argument without a setting is a type error. */
+/** The keys come from the generated arguments, so a new setting is a type error until `npm run generate` has run. */
 export type Settings = { [K in Key]-?: Setting<K> };
 
 export type AnySetting = Settings[Key];
 
 export const BOOLEAN = { kind: "boolean", check: isBoolean, allowed: "true or false" } as const;
 
-const MAP = { kind: "object", defaultText: "none", fallback: {} } as const;
+export const STRING_MAP = "Record<string, pulumi.Input<string>>";
+
+const MAP_EXAMPLES: Record<string, string>[] = [{ "example.org/team": "platform" }, { "example.org/tier": "data" }];
+const MAP = { kind: "object", type: STRING_MAP, defaultText: "none", fallback: {}, examples: MAP_EXAMPLES } as const;
 export const LABELS = { ...MAP, check: isLabels, spelling: labels, allowed: "a map of label names to label values" };
 export const ANNOTATIONS = {
     ...MAP,

@@ -18,10 +18,9 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { selectorOf } from "../../names";
-import { quoted } from "../../util/quoted";
+import { loadClientLibrary } from "./client-library";
 import type { ProviderSettings } from "./provider-settings";
 import { proxyFor } from "./proxy";
-import { loadClientLibrary } from "./client-library";
 
 export interface ApiServer {
     core: CoreV1Api;
@@ -33,6 +32,12 @@ export interface ApiServer {
     namespace?: string;
     /** The context, if the provider names one. */
     context?: string;
+}
+
+export interface ObjectReference {
+    apiVersion: string;
+    kind: string;
+    metadata: { name: string; namespace?: string };
 }
 
 const TIMEOUT_MS = 15_000;
@@ -107,10 +112,6 @@ export async function listEvents({ core }: ApiServer, { metadata }: V1Job | V1Po
     const fieldSelector = `involvedObject.uid=${metadata!.uid}`;
     return (await core.listNamespacedEvent({ namespace: metadata!.namespace!, fieldSelector })).items;
 }
-
-/** How a printed kubectl command starts, so that it reaches this cluster whatever the current context is. */
-export const kubectlFor = ({ context }: ApiServer, namespace?: string): string =>
-    ["kubectl", context && `--context ${quoted(context)}`, namespace && `-n ${namespace}`].filter(Boolean).join(" ");
 
 interface Status {
     reason?: string;

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { resolved, type Options } from "../../settings/options";
-import { known } from "../../util/unresolved";
+import { known } from "../../util/awaiting";
 import { apiServerOf, tryRequest, type Connect } from "./api-server";
 import { providerSettingsOf, providerValuesOf } from "./provider-settings";
 

@@ -1,16 +1,26 @@
-/** Waits for the Outputs in the arguments, and validates again. A preview checks the values that it knows; `pulumi up` checks all. */
+/** Validates the arguments at once, and again when their Outputs have resolved. A preview checks only the values that it knows. */
 import * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdClusterArgs } from "../../settings/types";
 import { clientNamespaceProblems } from "../../settings/options/client-certificates";
-import { errorOf, HIDDEN } from "../../settings/values/problem";
-import type { Key } from "../../settings/values/setting";
 import { KEYS } from "../../settings/topics";
-import { redacted, stringsIn } from "../../util/redact";
-import { unknownOutput } from "../../util/sdk-internals";
-import { awaitValue, isOutputOrPromise, isUnresolved } from "../../util/unresolved";
+import type { EtcdClusterArgs } from "../../settings/types";
 import { normalized } from "../../settings/validation/normalize";
 import { problemsOf } from "../../settings/validation/validate";
+import { formatProblems, HIDDEN, type Problem } from "../../settings/values/problem";
+import type { Key } from "../../settings/values/setting";
+import { awaitValue } from "../../util/awaiting";
+import { redacted, stringsIn } from "../../util/redact";
+import { unknownOutput } from "../../util/sdk-internals";
+import { isOutputOrPromise, isUnresolved } from "../../util/unresolved";
+
+/** The engine prints a RunError without a stack trace. */
+export function throwIfAny(problems: Problem[]): void {
+    if (problems.length > 0) {
+        throw new pulumi.RunError(formatProblems(problems));
+    }
+}
+
+export const validate = (args: EtcdClusterArgs): void => throwIfAny(problemsOf(args));
 
 export interface AwaitedArguments {
     /** An Output stays in place only if its value is unknown. */
@@ -41,7 +51,7 @@ export async function awaitArguments(args: EtcdClusterArgs): Promise<AwaitedArgu
     const found = [...problemsOf(values), ...clientNamespaceProblems(args, values)].map((problem) =>
         secretKeys.has(problem.key.split(/[.[]/)[0] as Key) ? { ...problem, value: HIDDEN } : problem,
     );
-    return { values, secrets, problems: found.length === 0 ? undefined : redacted(errorOf(found).message, secrets) };
+    return { values, secrets, problems: found.length === 0 ? undefined : redacted(formatProblems(found), secrets) };
 }
 
 /** Resolves each Output separately, so that an unknown one does not hide its neighbors from validation. */

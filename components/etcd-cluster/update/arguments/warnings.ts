@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdClusterArgs } from "../../settings/types";
+import type { Context } from "../../resources/shared/context";
+import { CHECKS } from "../../settings/checks";
 import { findingsOf } from "../../settings/checks/findings";
 import { inputsOf, type EtcdOptions, type OptionKey } from "../../settings/options";
+import type { EtcdClusterArgs } from "../../settings/types";
 import type { Key } from "../../settings/values/setting";
-import { CHECKS } from "../../settings/topics";
-import type { Context } from "../../resources/shared/context";
 import { redacted } from "../../util/redact";
 import { derive } from "../../util/unresolved";
 

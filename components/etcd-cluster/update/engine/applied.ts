@@ -4,19 +4,21 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
+import type { Applied } from "../../resources/shared/context";
 import { resourceHook } from "../../util/hooks";
 import { unknownOutput } from "../../util/sdk-internals";
 import { withHooks, type Extension } from "./extension";
 
-/** The ConfigMap or Service, to read what the API server assigns. It is unknown in a preview that creates or changes it. */
-export type Applied = <T extends pulumi.CustomResource>(resource: T) => pulumi.Output<T>;
-
 export function watchDryRuns(name: string): Extension & { applied: Applied } {
     const changing = new Set<string>();
-    const note = [resourceHook(`${name}-dry-run`, ({ urn }) => void (pulumi.runtime.isDryRun() && changing.add(urn)))];
+    const note = resourceHook(`${name}-dry-run`, ({ urn }) => {
+        if (pulumi.runtime.isDryRun()) {
+            changing.add(urn);
+        }
+    });
     return {
         forChild: ({ type, opts }) =>
-            /:(ConfigMap|Service)$/.test(type) ? withHooks(opts, { beforeCreate: note, beforeUpdate: note }) : opts,
+            /:(ConfigMap|Service)$/.test(type) ? withHooks(opts, { beforeCreate: [note], beforeUpdate: [note] }) : opts,
         applied: <T extends pulumi.CustomResource>(resource: T) =>
             resource.urn.apply((urn) => (changing.has(urn) ? unknownOutput<T>() : resource)) as pulumi.Output<T>,
     };

@@ -1,18 +1,11 @@
-/** Dependencies that concern all of the component's resources: one comes first, and one comes last. */
+/** Options that concern all of the component's resources: which comes first, which comes last, and which are protected. */
 import * as pulumi from "@pulumi/pulumi";
 
 import { namesOf } from "../../names";
-import { isUnknownInUpdate } from "../../util/unresolved";
-import type { Context } from "../../resources/shared/context";
-import type { Extension } from "./extension";
+import { PERMANENT, type AfterAll, type Context } from "../../resources/shared/context";
 import { protectedDuringJoin } from "../../resources/shared/join-protection";
-import { PERMANENT } from "../../resources/shared/protection";
-
-/**
- * Makes a value depend on the last resource, which is never replaced. A Job or a Secret is deleted before it
- * is replaced, and Pulumi may then delete the resources that use its outputs too.
- */
-export type AfterAll = (value: pulumi.Input<string>) => pulumi.Output<string>;
+import { isUnknownInUpdate } from "../../util/awaiting";
+import type { Extension } from "./extension";
 
 /** Call `finish` after all other resources are registered. The last resource also waits for `pending`. */
 export function trackChildren(
@@ -28,7 +21,7 @@ export function trackChildren(
                 found(child.resource);
                 return child.opts;
             }
-            // The ConfigMap's hook refuses an update that would replace every object; see preflight/replacement.ts.
+            // The ConfigMap's hook refuses an update that would replace every object; see ../preflight/replacement.ts.
             return child.type.startsWith("kubernetes:")
                 ? pulumi.mergeOptions(child.opts, { dependsOn: clusterState })
                 : child.opts;
@@ -63,3 +56,15 @@ function registerLast({ name, parent }: Context, opts: pulumi.ResourceOptions): 
     });
     return last;
 }
+
+/**
+ * Only PERMANENT resources inherit `protect`, because ordinary changes replace Jobs, scripts and certificates. A Job is
+ * never retained, and is deleted before it is replaced, because its replacement has the same name.
+ */
+export const PROTECTION: Extension = {
+    forChild: ({ type, opts }) => ({
+        protect: false,
+        ...(type === "kubernetes:batch/v1:Job" && { retainOnDelete: false, deleteBeforeReplace: true }),
+        ...opts,
+    }),
+};

@@ -1,19 +1,10 @@
 /** What the engine knows about earlier runs. It tells that only to the component's hooks. */
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { Recorded } from "../guards/guard";
+import type { History } from "../../resources/shared/context";
+import { unwrap } from "../../util/awaiting";
 import { resourceHook } from "../../util/hooks";
-import { unwrap } from "../../util/unresolved";
 import type { Extension, Hooks } from "./extension";
-
-export interface History {
-    /** The component's URN. Its Output would depend on all of the component's children. */
-    urn: string;
-    /** Whether this run creates the component. */
-    isNew: boolean;
-    /** The inputs that the previous `pulumi up` recorded. Undefined if the component is new or its inputs are unchanged. */
-    previousInputs?: Recorded;
-}
 
 export function watchHistory(name: string): Extension & { of(component: pulumi.Resource): Promise<History> } {
     const hooks: Hooks = {};

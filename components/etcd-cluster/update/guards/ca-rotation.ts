@@ -3,7 +3,7 @@
  * the CA that signs for the other. So a CA may sign only after all members trust it, and may be removed only after it has stopped
  * signing.
  */
-import { FIRST_CA } from "../../settings/options/tls-sources";
+import { FIRST_CA } from "../../settings/topics/tls";
 
 /** CA lists from the component's inputs. A missing list means the first CA. */
 export interface CaLists {

@@ -1,10 +1,8 @@
-/** A feature's guard against unsafe changes to a running cluster. validation/changes.ts runs them all. */
-import type { EtcdClusterArgs } from "../../settings/types";
+/** A feature's guard against unsafe changes to a running cluster. index.ts runs them all. */
+import type { Recorded } from "../../resources/shared/context";
 import type { Options } from "../../settings/options";
+import type { EtcdClusterArgs } from "../../settings/types";
 import type { Key } from "../../settings/values/setting";
-
-/** The component's inputs. They are stored in state, so their names and values must not change. */
-export type Recorded = Record<string, unknown>;
 
 export interface Change {
     before: Recorded;

@@ -5,19 +5,34 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdClusterArgs } from "../../settings/types";
+import type { Recorded } from "../../resources/shared/context";
 import { FORMAT_2_INPUTS } from "../../resources/shared/format-1";
-import type { Change, Recorded } from "./guard";
+import { isJoining } from "../../resources/shared/join-protection";
 import { inputsOf, type OptionKey, type Options } from "../../settings/options";
-import { EACH_SETTING, GUARDS } from "../../settings/topics";
-import type { Extension } from "../engine/extension";
-import { FORMAT_INPUT } from "../engine/history";
+import { EACH_SETTING } from "../../settings/topics";
+import type { EtcdClusterArgs } from "../../settings/types";
+import { unwrap } from "../../util/awaiting";
 import { resourceHook } from "../../util/hooks";
 import { redacted } from "../../util/redact";
-import { isUnresolved, unwrap } from "../../util/unresolved";
+import { isUnresolved } from "../../util/unresolved";
+import type { Extension } from "../engine/extension";
+import { FORMAT_INPUT } from "../engine/history";
 import { cleanupInstructions } from "./failed-first-update";
+import type { Change, Guard } from "./guard";
+import { ROTATION_GUARD } from "./password-rotation";
+import { PASSWORD_GUARD } from "./password-source";
+import { STORAGE_GUARD } from "./storage";
+import { TLS_GUARD } from "./tls";
+import { VERSION_GUARD } from "./version";
 
-/** The immutable settings. */
+/** Only the cluster knows whether the setting may be removed, so ../preflight/old-members.ts compares this input. */
+const JOIN_GUARD: Guard = {
+    record: (options) => ({ isJoining: isJoining(options) }),
+    refusals: () => [],
+};
+
+const GUARDS: Guard[] = [ROTATION_GUARD, VERSION_GUARD, TLS_GUARD, STORAGE_GUARD, PASSWORD_GUARD, JOIN_GUARD];
+
 const IMMUTABLE = EACH_SETTING.filter(([, { refusal }]) => refusal !== undefined);
 
 /**

@@ -1,6 +1,7 @@
 /** A rotation of the root password must have reached etcd before the previous password leaves the Secret: it may be the only valid one. */
-import type { Guard, Recorded } from "./guard";
 import { namesOf } from "../../names";
+import type { Recorded } from "../../resources/shared/context";
+import type { Guard } from "./guard";
 
 /**
  * One message if `after` drops the previous password too early, by removing it or by starting another rotation. Correcting only

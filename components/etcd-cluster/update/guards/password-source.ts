@@ -2,10 +2,11 @@
  * Guards a move of the root password between the generated one, `rootPassword` and `rootPasswordSecret`. A move must keep the
  * password: running members watch only their own Secret, so none would apply a rotation that starts in another.
  */
-import type { Guard, Recorded } from "./guard";
-import { inputsOf } from "../../settings/options";
 import { namesOf } from "../../names";
+import type { Recorded } from "../../resources/shared/context";
 import { secretIfSet } from "../../resources/shared/secret";
+import { inputsOf } from "../../settings/options";
+import type { Guard } from "./guard";
 import { isValidRotation } from "./password-rotation";
 
 const GUIDE = "See docs/tls-and-secrets.md, 'Move the root password'.";

@@ -1,10 +1,11 @@
 /** Guards changes of the volumes. They grow in place; another class or selector, or a smaller size, takes `confirmStorageMigration`. */
+import type { Recorded } from "../../resources/shared/context";
 import { format1ResizeRefusal } from "../../resources/shared/format-1";
-import type { Change, Guard, Recorded } from "./guard";
+import { confirmationOf, confirmCommand, placementOf, TARGET_KEYS, type StorageTarget } from "../../settings/formats/storage-target";
 import { inputsOf } from "../../settings/options";
 import { parseQuantity } from "../../settings/values/quantity";
+import type { Change, Guard } from "./guard";
 import { changesVersion } from "./version";
-import { confirmationOf, confirmCommand, placementOf, TARGET_KEYS, type StorageTarget } from "../../settings/formats/storage-target";
 
 const GUIDE = "See docs/operations.md, 'Change the storage class'.";
 const PLAN =
@@ -41,7 +42,7 @@ function storageRefusals(change: Change): string[] {
             : [];
     }
     if (before.confirmStorageMigration !== undefined && !succeeded) {
-        // Whether a revert needs a migration too is known only later; see storage/template.ts.
+        // Whether a revert needs a migration too is known only later; see resources/storage/template.ts.
         return before.confirmStorageMigration === confirmationOf(targetOf(after))
             ? [
                   `  confirmStorageMigration cannot be removed yet: the last pulumi up failed, so members may still have their old volumes. Set it again, or revert the storage settings too. ${GUIDE}\n    ${confirmCommand(targetOf(after))}`,

@@ -2,11 +2,12 @@
  * Guards changes of the certificates' source. During a rollout some members run the old settings and some the new ones, so each
  * must accept what the other presents. That allows one step at a time, forward or back: prepare, switch, and the end.
  */
-import type { Recorded } from "./guard";
-import type { EtcdOptions } from "../../settings/options";
-import { FIRST_CA, tlsSourcesOf } from "../../settings/options/tls-sources";
-import type { EtcdTlsStage } from "../../settings/types/tls";
+import type { Recorded } from "../../resources/shared/context";
 import { parseIssuer } from "../../settings/formats/tls-issuer";
+import type { EtcdOptions } from "../../settings/options";
+import { tlsSourcesOf } from "../../settings/options/tls-sources";
+import { FIRST_CA } from "../../settings/topics/tls";
+import type { EtcdTlsStage } from "../../settings/types/tls";
 
 type TlsSource = Pick<EtcdOptions, "tls" | "tlsSecret" | "tlsIssuer" | "tlsCaGenerations" | "tlsMigration">;
 

@@ -1,7 +1,8 @@
-import type { Guard, Recorded } from "./guard";
+import type { Recorded } from "../../resources/shared/context";
 import { inputsOf } from "../../settings/options";
-import { FIRST_CA } from "../../settings/options/tls-sources";
+import { FIRST_CA } from "../../settings/topics/tls";
 import { caRefusals } from "./ca-rotation";
+import type { Guard } from "./guard";
 import { tlsRefusals } from "./tls-migration";
 
 /** Whether both updates only use generated CAs, whose rotation ca-rotation-guard.ts guards. */

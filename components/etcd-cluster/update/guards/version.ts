@@ -4,9 +4,9 @@
  * restarted.
  */
 import { format1DowngradeRefusal } from "../../resources/shared/format-1";
-import type { Change, Guard } from "./guard";
-import { input, resolved } from "../../settings/options";
 import { DEFAULT_IMAGES } from "../../settings/formats/default-images";
+import { input, resolved } from "../../settings/options";
+import type { Change, Guard } from "./guard";
 
 /** Versions from the component's inputs and outputs. Older stacks did not record them. */
 export interface Versions {

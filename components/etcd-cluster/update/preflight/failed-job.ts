@@ -1,5 +1,6 @@
 /** Finds why an awaited Job has failed. The provider shows that too, but among every passing state of the Job's pod. */
-import { kubectlFor, listEvents, listJobPods, type ApiServer } from "../api/api-server";
+import { listEvents, listJobPods, type ApiServer } from "../api/api-server";
+import { kubectlFor } from "../api/commands";
 
 /** The cause and the next step. Undefined if the Job has not failed, as after Ctrl-C, or if refused-job.ts has reported it. */
 export async function explainFailure(api: ApiServer, namespace: string, name: string): Promise<string | undefined> {

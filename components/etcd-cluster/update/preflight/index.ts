@@ -1,45 +1,36 @@
 /**
- * Attaches the checks that ask the API server directly. They are resource hooks, so they run only for resources that change, and
+ * Attaches the checks that ask the API server directly, and change nothing. They are resource hooks, so they run only for resources that change, and
  * never in a program's unit tests.
  */
-import type { KubernetesObject, V1ConfigMap, V1Job, V1StatefulSet } from "@kubernetes/client-node";
+import type { V1ConfigMap, V1Job, V1StatefulSet } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 import { isDeepStrictEqual } from "util";
 
-import { input, inputsOf, type Options, type OptionsIn } from "../../settings/options";
-import { namesOf, OWNER, type Names } from "../../names";
+import { namesOf, type Names } from "../../names";
 import type { Context } from "../../resources/shared/context";
-import { withHooks, type Extension, type Hooks } from "../engine/extension";
+import { input, inputsOf, type OptionsIn } from "../../settings/options";
+import { known } from "../../util/awaiting";
 import { errorHooks, resourceHook } from "../../util/hooks";
 import { redacted, withRedactedError } from "../../util/redact";
-import { derive, isUnresolved, known } from "../../util/unresolved";
-import { checkAdmission } from "./admission";
+import { isUnresolved } from "../../util/unresolved";
 import { tryRequest, type Connect } from "../api/api-server";
-import { connectFor, connectTo, hasEngine } from "../api/connect";
+import { connectFor, connectTo } from "../api/connect";
+import { providerValuesOf } from "../api/provider-settings";
+import { withHooks, type Extension, type Hooks } from "../engine/extension";
+import { hasTemplateOf, ownManifest } from "../engine/own-objects";
+import { checkAdmission } from "./admission";
 import { explainFailure } from "./failed-job";
-import { HAS_EXCLUSIVE_FIELDS, moveFields, type Created } from "../patches/field-manager";
 import { findKeptVolumes, KEPT_KEYS } from "./kept-volumes";
-import { reportIgnoredRestart, stampRevision } from "./kubectl-rollout";
+import { reportIgnoredRestart } from "./kubectl-rollout";
 import { checkNamespace, warnIfOtherNamespace } from "./namespace";
 import { refuseWhileOldMembersRemain } from "./old-members";
 import { refuseSecondOwner } from "./owner";
 import { refuseWithoutPvcDeletion } from "./permission";
-import { providerValuesOf } from "../api/provider-settings";
 import { raisedRequestsWarning } from "./raised-requests";
 import { watchJob } from "./refused-job";
-import { isMigratedTo, refuseDeletedJob, refuseSecondClusterState, refuseSecondStatefulSet } from "./replacement";
+import { refuseDeletedJob, refuseSecondClusterState, refuseSecondStatefulSet } from "./replacement";
 import { refuseSameName } from "./same-name";
 import { warnOfUnknownFields } from "./unknown-fields";
-
-/** Whether the live StatefulSet already has the volumes that `confirmStorageMigration` names. No hook runs early enough to ask that. */
-export async function hasMigrated(options: Options, component: pulumi.Resource): Promise<boolean> {
-    const namespace = await known<string>(input(options, "namespace"));
-    if (namespace === undefined || !hasEngine()) {
-        return false;
-    }
-    const set = { name: namesOf(options.name).statefulSet, namespace };
-    return isMigratedTo(() => connectFor(options, component), set, options.confirmStorageMigration);
-}
 
 /** `context` is available once the component has been constructed, which is before any hook runs. */
 export function preflight(name: string, context: () => Context): Extension {
@@ -49,21 +40,22 @@ export function preflight(name: string, context: () => Context): Extension {
     const isNew = async (): Promise<boolean> => (await context().history).isNew;
     const hook = (role: string, onDryRun: boolean, run: pulumi.ResourceHookFunction) =>
         resourceHook(`${name}-${role}`, run, onDryRun);
-    /** A hook that gets the known inputs of the component's own objects. The program may make others its children. */
     const onOwn = <T extends V1ConfigMap | V1Job | V1StatefulSet>(
         role: string,
         onDryRun: boolean,
         run: (next: T, args: pulumi.ResourceHookArgs) => Promise<unknown>,
     ) =>
         hook(role, onDryRun, async (args) => {
-            const next = await known<T>(withoutOwner(args.newInputs));
-            if (next && Object.values(names()).some((own) => own === next.metadata?.name)) {
+            const next = await ownManifest<T>(context(), args);
+            if (next) {
                 await run(next, args);
             }
         });
     const reportRestart = async ({ metadata }: V1Job | V1StatefulSet) => {
         const api = await connect();
-        await (api && reportIgnoredRestart(api, metadata!.namespace!, names().statefulSet, context().parent));
+        if (api) {
+            await reportIgnoredRestart(api, metadata!.namespace!, names().statefulSet, context().parent);
+        }
     };
 
     const namespace = hook("namespace", true, async () => {
@@ -104,23 +96,25 @@ export function preflight(name: string, context: () => Context): Extension {
         const endsJoin = (await known(oldInputs?.isJoining)) === true && next !== undefined && next.isJoining !== true;
         const found = endsJoin ? await known<string>(input(context().options, "namespace")) : undefined;
         const api = found === undefined ? undefined : await connect();
-        await (api && refuseWhileOldMembersRemain(api, names().clusterState, found!));
+        if (api) {
+            await refuseWhileOldMembersRemain(api, names().clusterState, found!);
+        }
     });
     const permission = hook("permission", true, async () => {
         const found = await known<string>(input(context().options, "namespace"));
         const api = found === undefined ? undefined : await connect();
-        await (api && refuseWithoutPvcDeletion(api, names().statefulSet, found!));
-    });
-    const fields = hook("fields", false, async ({ newOutputs }) => {
-        // It is no check, so preflightChecks does not turn it off.
-        const [api, created] = [await connectTo(context().parent), await known<Created>(newOutputs)];
-        await (api && created && tryRequest(moveFields(api, created)));
+        if (api) {
+            await refuseWithoutPvcDeletion(api, names().statefulSet, found!);
+        }
     });
     const clusterState = onOwn<V1ConfigMap>(
         "cluster-state",
         true,
-        async (next) =>
-            (await isNew()) || withRedactedError(refuseSecondClusterState(connect, next, names()), context().secrets),
+        async (next) => {
+if (!(await isNew())) {
+await withRedactedError(refuseSecondClusterState(connect, next, names()), context().secrets);
+}
+},
     );
     const admission = onOwn<V1StatefulSet>("admission", true, async (next, { oldInputs }) => {
         const previous = await known<V1StatefulSet>(oldInputs);
@@ -131,17 +125,17 @@ export function preflight(name: string, context: () => Context): Extension {
     const replacement = onOwn<V1StatefulSet>(
         "replacement",
         true,
-        async (next) => (await isNew()) || withRedactedError(refuseSecondStatefulSet(connect, next), context().secrets),
+        async (next) => {
+if (!(await isNew())) {
+await withRedactedError(refuseSecondStatefulSet(connect, next), context().secrets);
+}
+},
     );
     const restart = onOwn<V1StatefulSet>("restart", false, async (next, { oldInputs }) => {
         // A new template restarts the members anyway.
         if (await hasTemplateOf(oldInputs, next)) {
             await reportRestart(next);
         }
-    });
-    const stamp = onOwn<V1StatefulSet>("stamp", false, async (next, { oldInputs }) => {
-        const api = (await hasTemplateOf(oldInputs, next)) ? undefined : await connect();
-        await (api && tryRequest(stampRevision(api, next.metadata!.namespace!, names().statefulSet)));
     });
     const job = onOwn<V1Job>("job", false, async ({ metadata, spec }) => {
         if (!spec?.suspend) {
@@ -151,7 +145,9 @@ export function preflight(name: string, context: () => Context): Extension {
     const deletedJob = onOwn<V1Job>("deleted-job", true, (next) => refuseDeletedJob(connect, next));
     const afterwards = onOwn<V1Job | V1StatefulSet>("afterwards", false, async (next, { newOutputs }) => {
         const warning = raisedRequestsWarning(next, (await known<V1Job>(newOutputs)) ?? next);
-        await (warning && pulumi.log.warn(warning));
+        if (warning) {
+            await pulumi.log.warn(warning);
+        }
         if (next.metadata!.name === names().rollout) {
             await reportRestart(next);
         }
@@ -165,14 +161,16 @@ export function preflight(name: string, context: () => Context): Extension {
         const api = metadata && (await connectTo(parent));
         const cause = api && (await tryRequest(explainFailure(api, metadata.namespace, metadata.name)));
         // Without a resource, the error is among the stack's, apart from the provider's lines about the Job.
-        await (cause && pulumi.log.error(redacted(cause, await secrets)));
+        if (cause) {
+            await pulumi.log.error(redacted(cause, await secrets));
+        }
     });
     const byType: Record<string, Hooks> = {
         "kubernetes:apps/v1:StatefulSet": {
             beforeCreate: [replacement, spelling, admission],
             beforeUpdate: [restart, spelling, admission],
             afterCreate: [afterwards],
-            afterUpdate: [stamp, afterwards],
+            afterUpdate: [afterwards],
         },
         "kubernetes:batch/v1:Job": {
             beforeCreate: [spelling, job],
@@ -189,22 +187,6 @@ export function preflight(name: string, context: () => Context): Extension {
               : undefined;
     return {
         hooks: { beforeCreate: [owner, keptVolumes, namespace], beforeUpdate: [oldMembers] },
-        forChild: ({ name: child, type, opts }) =>
-            withHooks(
-                withHooks(opts, HAS_EXCLUSIVE_FIELDS.test(type) ? { afterCreate: [fields] } : {}),
-                byName(child, type) ?? byType[type],
-            ),
+        forChild: ({ name: child, type, opts }) => withHooks(opts, byName(child, type) ?? byType[type]),
     };
-}
-
-const hasTemplateOf = async (inputs: unknown, { spec }: V1StatefulSet): Promise<boolean> =>
-    isDeepStrictEqual((await known<V1StatefulSet>(inputs))?.spec?.template, spec?.template);
-
-/** The owner is unknown in some previews, in which the checks must still run. None of them reads it. */
-function withoutOwner(inputs: KubernetesObject = {}): object {
-    const metadata = derive(inputs.metadata, (plain) => {
-        const { [OWNER]: owner, ...annotations } = plain?.annotations ?? {};
-        return owner === undefined ? plain : { ...plain, annotations };
-    });
-    return { ...inputs, metadata };
 }

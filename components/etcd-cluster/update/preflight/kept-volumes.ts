@@ -1,10 +1,11 @@
 /** Stops a new stack that finds the volumes of a destroyed one. Where that is not certain, the pods decide by the volumes' content. */
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 
-import type { OptionsIn } from "../../settings/options";
-import { confirmationPart, deletionArguments, keepCommand } from "./kept-volume-commands";
 import { allPvcNames } from "../../resources/shared/rbac";
-import { kubectlFor, rejectionOf, tryRequest, type ApiServer } from "../api/api-server";
+import { confirmationPart, deletionArguments, keepCommand } from "../../settings/formats/kept-volumes";
+import type { OptionsIn } from "../../settings/options";
+import { rejectionOf, tryRequest, type ApiServer } from "../api/api-server";
+import { kubectlFor } from "../api/commands";
 
 export const KEPT_KEYS = ["namespace", "adopt", "initialClusterToken", "confirmKeptVolumes", "authTokenType"] as const;
 

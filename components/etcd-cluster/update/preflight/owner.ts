@@ -6,7 +6,8 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { OWNER, selectorOf, type Names } from "../../names";
 import { redacted } from "../../util/redact";
-import { kubectlFor, rejectionOf, tryRequest, type ApiServer } from "../api/api-server";
+import { rejectionOf, tryRequest, type ApiServer } from "../api/api-server";
+import { kubectlFor } from "../api/commands";
 
 const OTHER_STACK =
     "If another stack manages it, choose another name or namespace, or move it here with pulumi state move.";

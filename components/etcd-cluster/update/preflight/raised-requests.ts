@@ -1,8 +1,8 @@
 /** A platform that raises the requests in a pod template makes Pulumi see a change in every update, and rerun the Jobs. */
 import type { V1Job, V1StatefulSet } from "@kubernetes/client-node";
 
-import { parseQuantity } from "../../settings/values/quantity";
 import { CONTAINER } from "../../names";
+import { parseQuantity } from "../../settings/values/quantity";
 
 type Workload = V1Job | V1StatefulSet;
 

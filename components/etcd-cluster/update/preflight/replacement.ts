@@ -4,9 +4,13 @@
  */
 import type { V1ConfigMap, V1Job, V1StatefulSet } from "@kubernetes/client-node";
 
-import { RECORDED_STATE, STORAGE_MIGRATION, type Names, REFRESHING_UPDATE } from "../../names";
-import { kubectlFor, rejectionOf, tryRequest, type Connect } from "../api/api-server";
-import { leftoverError } from "../resume/leftovers";
+import { namesOf, RECORDED_STATE, REFRESHING_UPDATE, STORAGE_MIGRATION, type Names } from "../../names";
+import type { Context } from "../../resources/shared/context";
+import { input } from "../../settings/options";
+import { known } from "../../util/awaiting";
+import { rejectionOf, tryRequest, type Connect } from "../api/api-server";
+import { kubectlFor, leftoverError } from "../api/commands";
+import { connectFor, hasEngine } from "../api/connect";
 
 type Named = { name: string; namespace: string };
 const named = ({ metadata }: V1ConfigMap | V1Job | V1StatefulSet): Named => ({
@@ -45,7 +49,7 @@ const migrationOf = ({ spec }: V1StatefulSet): string | undefined =>
     spec?.volumeClaimTemplates?.[0]?.metadata?.annotations?.[STORAGE_MIGRATION];
 
 /** Whether the StatefulSet exists, and needs no storage migration to reach `target`. False if that cannot be found out. */
-export async function isMigratedTo(connect: Connect, set: Named, target: string | undefined): Promise<boolean> {
+async function isMigratedTo(connect: Connect, set: Named, target: string | undefined): Promise<boolean> {
     const api = await connect();
     const live = api && (await tryRequest(api.apps.readNamespacedStatefulSet(set)));
     return live !== undefined && !live.metadata?.deletionTimestamp && migrationOf(live) === target;
@@ -67,4 +71,14 @@ export async function refuseDeletedJob(connect: Connect, job: V1Job): Promise<vo
     if (api && (await rejectionOf(api.batch.readNamespacedJob(named(job))))?.reason === "NotFound") {
         throw new Error(`the Job ${job.metadata!.name} was deleted. To run it again: ${REFRESHING_UPDATE}`);
     }
+}
+
+/** No hook runs early enough to ask whether the volumes have migrated, because the answer decides the StatefulSet's options. */
+export async function hasMigrated({ options, parent }: Context): Promise<boolean> {
+    const namespace = await known<string>(input(options, "namespace"));
+    if (namespace === undefined || !hasEngine()) {
+        return false;
+    }
+    const set = { name: namesOf(options.name).statefulSet, namespace };
+    return isMigratedTo(() => connectFor(options, parent), set, options.confirmStorageMigration);
 }

@@ -2,9 +2,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { Context } from "../../resources/shared/context";
+import { known } from "../../util/awaiting";
 import { redacted } from "../../util/redact";
 import { monitorAddress } from "../../util/sdk-internals";
-import { known } from "../../util/unresolved";
 import { explicitProviderOf, providerSettingsOf } from "../api/provider-settings";
 
 /** The URN of the component that has claimed each place. */

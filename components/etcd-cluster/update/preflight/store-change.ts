@@ -2,14 +2,14 @@
 import type { V1Container, V1PodSpec } from "@kubernetes/client-node";
 import { isDeepStrictEqual } from "util";
 
-import { input } from "../../settings/options";
 import { namesOf } from "../../names";
-import { rejectionOf, tryRequest } from "../api/api-server";
-import { connectTo, hasEngine } from "../api/connect";
-import type { Context } from "../../resources/shared/context";
-import { known } from "../../util/unresolved";
 import { backupPod } from "../../resources/backup/cron-job";
 import { RESTORING_KEYS, withBackup } from "../../resources/backup/store-pod";
+import type { Context } from "../../resources/shared/context";
+import { input } from "../../settings/options";
+import { known } from "../../util/awaiting";
+import { rejectionOf, tryRequest } from "../api/api-server";
+import { connectTo, hasEngine } from "../api/connect";
 
 /** The CronJob has the last settings that passed the check. If it cannot be read, a stack that is not new may have one. */
 export async function leavesWorkingStore({ options, parent, isFirst }: Context): Promise<boolean> {

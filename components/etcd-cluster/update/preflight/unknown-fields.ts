@@ -6,10 +6,11 @@
 import type { ObservableMiddleware } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 
-import { resolved } from "../../settings/options";
 import type { Context } from "../../resources/shared/context";
+import { resolved } from "../../settings/options";
+import { awaitValue } from "../../util/awaiting";
 import { redacted } from "../../util/redact";
-import { awaitValue, isUnresolved } from "../../util/unresolved";
+import { isUnresolved } from "../../util/unresolved";
 import { rejectionOf, type ApiServer, type Connect } from "../api/api-server";
 import { loadClientLibrary } from "../api/client-library";
 

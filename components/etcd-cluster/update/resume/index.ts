@@ -9,24 +9,18 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { input } from "../../settings/options";
 import { namesOf } from "../../names";
 import type { Context } from "../../resources/shared/context";
-import { withHooks, type Extension } from "../engine/extension";
+import { input } from "../../settings/options";
+import { known } from "../../util/awaiting";
 import { resourceHook } from "../../util/hooks";
 import { withRedactedError } from "../../util/redact";
-import { derive, isOutputOrPromise, known } from "../../util/unresolved";
+import { derive, isOutputOrPromise } from "../../util/unresolved";
 import { rejectionOf, tryRequest } from "../api/api-server";
 import { checksAreOn, connectTo, hasEngine } from "../api/connect";
+import { withHooks, type Extension } from "../engine/extension";
 import { Journal, objectId, type Creation } from "./journal";
-import {
-    isOwn,
-    refuseUnlessDisposable,
-    removeIfUnused,
-    removeLeftover,
-    warnIfMissing,
-    type Leftover,
-} from "./leftovers";
+import { isOwn, refuseUnlessDisposable, removeIfUnused, removeLeftover, warnIfMissing, type Leftover } from "./leftovers";
 
 const INTERRUPTED_UPDATES = "etcd-cluster/interrupted-updates";
 
@@ -161,9 +155,13 @@ export class Resumption {
         const id = await known<string>((child.resource as pulumi.CustomResource).id);
         if (id) {
             const created = journal.creations().find((each) => each.resource === resource && objectId(each) === id);
-            await (created && journal.endCreation(created));
+            if (created) {
+                await journal.endCreation(created);
+            }
             await journal.setInterruptions(resource, interruptions);
-            await (!created && warnIfMissing(journal.api, child.props, id));
+            if (!created) {
+                await warnIfMissing(journal.api, child.props, id);
+            }
         }
     }
 

@@ -4,17 +4,11 @@
  */
 import { createHash } from "crypto";
 
-import { rejectionOf, tryRequest, type ApiServer } from "../api/api-server";
+import { rejectionOf, tryRequest, type ApiServer, type ObjectReference } from "../api/api-server";
 import { loadClientLibrary } from "../api/client-library";
 
 const CREATING = "creating.etcd-cluster/";
 const INTERRUPTED = "interrupted.etcd-cluster/";
-
-export interface ObjectReference {
-    apiVersion: string;
-    kind: string;
-    metadata: { name: string; namespace?: string };
-}
 
 /** An object that did not exist when this stack began to create it. `resource` is its type and name in Pulumi. */
 export interface Creation extends ObjectReference {

@@ -4,8 +4,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { setTimeout as sleep } from "timers/promises";
 
 import { namesOf, REFRESHING_UPDATE } from "../../names";
-import { kubectlFor, listJobPods, rejectionOf, tryRequest, type ApiServer } from "../api/api-server";
-import type { Creation, Journal, ObjectReference } from "./journal";
+import { listJobPods, rejectionOf, tryRequest, type ApiServer, type ObjectReference } from "../api/api-server";
+import { kubectlFor, leftoverError } from "../api/commands";
+import type { Creation, Journal } from "./journal";
 
 export type Leftover = KubernetesObject & ObjectReference;
 
@@ -13,8 +14,6 @@ export type Leftover = KubernetesObject & ObjectReference;
 const DELETION_SECONDS = 120;
 const POLL_SECONDS = 5;
 const REPORT_SECONDS = 60;
-
-const INTERRUPTED_GUIDE = "See docs/troubleshooting.md, 'Interrupted or failed pulumi up'.";
 
 /** Whether Pulumi has created the object for the cluster of that name. */
 export const isOwn = ({ metadata }: KubernetesObject, cluster: string): boolean =>
@@ -27,18 +26,6 @@ const hasEnded = ({ status }: V1Pod): boolean => status?.phase === "Succeeded" |
 async function isInUse({ core }: ApiServer, { metadata }: Leftover): Promise<boolean> {
     const pods = await tryRequest(core.listNamespacedPod({ namespace: metadata.namespace! }));
     return pods?.items.some((pod) => !hasEnded(pod) && JSON.stringify(pod.spec).includes(`"${metadata.name}"`)) ?? true;
-}
-
-/** The error for a leftover that only a person may delete. */
-export function leftoverError(api: ApiServer, { kind, metadata }: ObjectReference, why: string): Error {
-    const flags = kind === "StatefulSet" ? " --cascade=orphan" : "";
-    return new Error(
-        [
-            `an interrupted update has created the ${kind} ${metadata.name}, and Pulumi has not recorded it. ${why}`,
-            `  ${kubectlFor(api, metadata.namespace)} delete ${kind.toLowerCase()} ${metadata.name}${flags} && pulumi up`,
-            INTERRUPTED_GUIDE,
-        ].join("\n"),
-    );
 }
 
 export async function refuseUnlessDisposable(api: ApiServer, leftover: Leftover): Promise<void> {

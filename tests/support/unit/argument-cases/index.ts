@@ -1,6 +1,9 @@
-// Valid values, invalid values and the default for each argument of EtcdCluster. An argument without an entry is a type error.
+// Valid and invalid values for each argument of EtcdCluster, and the defaults.
 import type { EtcdClusterArgs } from "../../../../components";
 import type { EtcdOptions } from "../../../../components/etcd-cluster/settings/options";
+import { EACH_SETTING } from "../../../../components/etcd-cluster/settings/topics";
+import type { AnySetting } from "../../../../components/etcd-cluster/settings/values/setting";
+import { examplesOf } from "../../../../tools/codegen/settings/examples";
 import { ACCESS } from "./access";
 import type { Cases } from "./cases";
 import { MEMBERS } from "./members";
@@ -10,10 +13,18 @@ import { STORAGE } from "./storage";
 
 export { HOSTILE, type Cases } from "./cases";
 
-export const CASES: Record<keyof EtcdClusterArgs, Cases> = { ...MEMBERS, ...PODS, ...STORAGE, ...NETWORK, ...ACCESS };
+const LISTED: Partial<Record<string, Cases>> = { ...MEMBERS, ...PODS, ...STORAGE, ...NETWORK, ...ACCESS };
 
-/** Every default, pinned: a change here is a change for every stack that does not set the key. */
-export const DEFAULTS: EtcdOptions = {
+/** For a setting that is not listed: its examples, and values that no kind of setting accepts. */
+function declaredCases(setting: AnySetting): Cases {
+    const examples = [...examplesOf(setting)];
+    return { ...(setting.needs ? { good: [], together: examples } : { good: examples }), type: [null, [[]]], range: [""] };
+}
+
+export const CASES = Object.fromEntries(EACH_SETTING.map(([key, setting]) => [key, LISTED[key] ?? declaredCases(setting)])) as Record<keyof EtcdClusterArgs, Cases>;
+
+/** The released defaults, pinned: a change here is a change for every stack that does not set the key. */
+export const DEFAULTS: Partial<EtcdOptions> = {
     layout: { memberServices: false, clients: [], backup: undefined, monitoring: false },
     replicas: 3,
     name: "infra-etcd-cluster",

@@ -1,0 +1,25 @@
+/** All that the command `etcd-cluster` uses of the component. Nothing here loads the Pulumi SDK, which takes seconds. */
+export * from "./names";
+export type { PublishedSettings } from "./resources/rollout/published-settings";
+export { formatMi, largestQuota, memoryFor, volumeSizeFor } from "./settings/formats/database-quota";
+export { DEFAULT_IMAGES, ETCD_REPOSITORY, FORMAT_5_IMAGES } from "./settings/formats/default-images";
+export { flagConflicts, flagProblem, requiresTls } from "./settings/formats/flags";
+export { confirmationCommand, deletionArguments, keepCommand } from "./settings/formats/kept-volumes";
+export { pointSelector } from "./settings/formats/recovery-points";
+export { confirmationOf, type StorageTarget } from "./settings/formats/storage-target";
+export { TESTED_VERSIONS, versionOfImage } from "./settings/formats/versions";
+export type { EtcdOptions } from "./settings/options";
+export { resolve } from "./settings/options/resolve";
+export { KEYS } from "./settings/topics";
+export { FIRST_CA } from "./settings/topics/tls";
+export { EtcdTls, EtcdTlsStage } from "./settings/types/tls";
+export { problemsOf } from "./settings/validation/validate";
+export { nextRunOf } from "./settings/values/cron";
+export { millisecondsIn } from "./settings/values/durations";
+export { formatProblem } from "./settings/values/problem";
+export { canonicalSize, parseQuantity } from "./settings/values/quantity";
+export { choice, folded, size } from "./settings/values/scalar-spelling";
+export type { PlainArgs } from "./settings/values/setting";
+export type { ProviderSettings } from "./update/api/provider-settings";
+export { selects } from "./util/label-selector";
+export { quoted } from "./util/quoted";

@@ -1,0 +1,20 @@
+/** All that the stack's program uses of the component, besides its public API. */
+export * from "./names";
+export { isRestricted } from "./settings/checks/load-balancer";
+export { EACH_SETTING, KEYS, SETTINGS } from "./settings/topics";
+export { normalized } from "./settings/validation/normalize";
+export { problemsOf } from "./settings/validation/validate";
+export { HIDDEN, type Problem } from "./settings/values/problem";
+export { integer } from "./settings/values/scalar-spelling";
+export type { AnySetting, Key } from "./settings/values/setting";
+export { membersOf, tryRequest } from "./update/api/api-server";
+export { connectTo, hasEngine } from "./update/api/connect";
+export { explicitProviderOf, providerSettingsOf, type ProviderSettings } from "./update/api/provider-settings";
+export { throwIfAny } from "./update/arguments/awaited";
+export { withHooks } from "./update/engine/extension";
+export { reportIgnoredRestart } from "./update/preflight/kubectl-rollout";
+export { known } from "./util/awaiting";
+export { resourceHook } from "./util/hooks";
+export { omitUndefined } from "./util/omit-undefined";
+export { quoted } from "./util/quoted";
+export { unknownOutput } from "./util/sdk-internals";
