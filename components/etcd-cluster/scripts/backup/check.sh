@@ -20,7 +20,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/ownership.sh"
 
 : "${POD_UID:?}"
-# Someone is waiting for the result, so an endpoint that does not answer must fail sooner than in a backup.
+# `pulumi up` is waiting for the result, so an endpoint that does not answer must fail sooner than in a backup.
 STORE_RETRIES=${STORE_RETRIES:-2} STORE_PAUSE=${STORE_PAUSE:-10} STORE_SECONDS=60
 HINT="Run pulumi up again after the fix, or set backup.check to off. See docs/backups.md, 'When the check of the store fails'"
 
@@ -29,7 +29,7 @@ results_record_failure() {
     event_emit Warning Failed "the members are not affected, but the new backup settings do not work: ${2%.}. $HINT"
 }
 
-# main: fails with the first thing that a backup could not do.
+# main: fails at the first operation that a backup could not perform.
 main() {
     step_begin
     store_open
@@ -52,7 +52,8 @@ main() {
     log "$DESTINATION can hold backups"
 }
 
-# is_full_of_backups: whether the write failed for lack of space beside backups of this name. The new settings may be what frees it.
+# is_full_of_backups: whether the write failed for lack of space in a store that holds backups of this cluster name. The new retention
+# settings may free the space.
 is_full_of_backups() {
     store_is_full && store_list_by_name | grep -q '[.]json$'
 }

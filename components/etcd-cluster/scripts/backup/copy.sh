@@ -52,7 +52,7 @@ main() {
     log 'the download matches the upload'
 }
 
-# delete_abandoned NAME: deletes unverified snapshots of earlier runs, which would fill the store if every run failed. Each one is
+# delete_abandoned NAME: deletes unverified snapshots of earlier runs, which would fill the store if every run failed. Each snapshot is
 # listed again on its own, because the full listing may have missed its manifest.
 delete_abandoned() {
     local file

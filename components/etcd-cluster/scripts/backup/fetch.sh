@@ -92,7 +92,7 @@ check_version() {
     fi
 }
 
-# check_space: refuses a backup that is larger than the fact `room`, in KB, which place.sh knows for a serving member.
+# check_space: refuses a backup that is larger than the fact `room`: the KB of free space that place.sh found on a serving member.
 check_space() {
     local room size
     room=$(facts_get room)

@@ -26,7 +26,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/job/observe.sh"
 
 : "${BACKUP_JOB:?}" "${BEFORE_CHANGE:?}" "${RESULTS_NAME:?}" "${DESIRED_REPLICAS:?}" "${DESIRED_IMAGE:?}"
-TRIES=${TRIES:-2}                         # the store may be briefly unavailable
+TRIES=${TRIES:-2}                         # attempts of the backup, because the store may be briefly unavailable
 ANSWER_SECONDS=${ANSWER_SECONDS:-120}     # timeout for the API server
 BEGIN_SECONDS=${BEGIN_SECONDS:-180}       # timeout for the backup pod to start: its image, volume or Secret may be missing
 BACK_OFF=600                              # longest delay before Kubernetes replaces a Job's failed pod
@@ -142,8 +142,8 @@ follow() {
     if [ "$FAILED_BEFORE" -gt 0 ]; then limit=$((limit + BACK_OFF)); fi
     while :; do
         if read_job && read_results; then
-            # Suspending the Job would stop its pod, so wait for it. A verified backup counts even if retention then fails,
-            # except for a rollback, where it may be that of an earlier attempt.
+            # Suspending the Job would stop its pod, so the gate waits until the Job is done. A verified backup counts even if retention
+            # then fails, except for a rollback, where the recorded backup may belong to an earlier attempt.
             if [ "$JOB_DONE" = yes ] || { [ -z "${ROLLBACK:-}" ] && [ "$(result proven-run)" = "$BACKUP_UID" ] && [ "$JOB_FAILED" -gt "$FAILED_BEFORE" ]; }; then
                 finish "backup $(result proven) is verified; the change can proceed"
                 return

@@ -30,12 +30,12 @@ main() {
     choice_verified_backups <"$WORK_DIR/names" | choice_manifest_paths | names_with_bases "${BASES:-all}" >"$WORK_DIR/verified"
     if [ ! -s "$WORK_DIR/verified" ]; then return 0; fi
     if ! store_rclone 600 copy --no-traverse --transfers 16 --files-from-raw "$WORK_DIR/verified" "${DESTINATION%/}/" "$WORK_DIR/manifests"; then
-        # A lifecycle rule may have moved old ones to a cold storage class.
+        # A lifecycle rule may have moved old manifests to a cold storage class.
         if [ -z "$(find "$WORK_DIR/manifests" -type f 2>/dev/null)" ]; then step_fail store "cannot read the manifests in $DESTINATION: $STORE_ERROR"; fi
         complete=no
     fi
     while read -r path; do
-        # After a complete download, a missing one was deleted by retention.
+        # After a complete download, a missing manifest was deleted by retention.
         if [ -e "$WORK_DIR/manifests/$path" ] || [ "$complete" = no ]; then
             printf 'backup %s %s\n' "${path%.json}" "$(file_read "$WORK_DIR/manifests/$path" | tr -d '\n')"
         fi

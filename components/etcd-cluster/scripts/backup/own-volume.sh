@@ -1,6 +1,6 @@
 #!/bin/sh
-# The pod that has fsGroup; see lib/ownership.sh. The kubelet has done the work before this script starts. It only suspends its Job
-# again, which a completed Job would not allow, so that the Job is there for the next new volume.
+# The entry point of the Job that makes a new backup.volume writable; see lib/ownership.sh. The kubelet has applied fsGroup before this
+# script starts. The script only suspends its Job, because a completed Job could not run for the next new volume.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}

@@ -72,7 +72,7 @@ main() {
     await_outcome
 }
 
-# check_expiry: gives up unless a pod of this Job has started in time. The Job's deadline then limits a pod that replaces it.
+# check_expiry: gives up if the request expired before any pod of this Job started. A later pod is bound by the Job's deadline.
 check_expiry() {
     if request_has_expired "$RECOVERY"; then
         await 'its Job' read_start
@@ -82,7 +82,7 @@ check_expiry() {
     fi
 }
 
-# read_start: reads what check_expiry has recorded.
+# read_start: writes the Job's annotation etcd-cluster/started to the scratch file `answer`.
 read_start() {
     kube get job "$JOB_NAME" -o 'jsonpath={.metadata.annotations.etcd-cluster/started}' >"$SCRATCH_DIR/answer"
 }
@@ -98,7 +98,7 @@ roll_back() {
     UNTOUCHED=$ROLLBACK_BEGUN
 }
 
-# on_exit: ends the other containers, which would wait forever, and an unfinished rollback.
+# on_exit: ends the other containers, which would wait forever, and resumes client writes after an unfinished rollback.
 on_exit() {
     facts_set ended yes
     rollback_resume_writes
@@ -142,7 +142,7 @@ read_cluster_id() {
         if [ -z "$CONFIRMATION" ]; then give_up rollback 'confirmRollback names the backup to restore, so set it again'; fi
         facts_set selector "${CONFIRMATION%@*}"
     elif [ -n "$(etcd_serving $(pod_ordinals "$MAX_REPLICAS"))" ]; then
-        # The restored member serves a moment before it records that.
+        # The restored member serves a moment before it records the recovery as completed.
         if [ "$(cluster_state_get recovery-begun)" = "$RECOVERY" ]; then return 0; fi
         rollback_inherit_alarm
         if target_describe; then facts_set room "$ROOM_KB"; fi
@@ -235,16 +235,16 @@ volume_is_expanded() {
     return 1
 }
 
-# place: copies the data directory.
+# place: copies the data directory to the member's volume, in up to three attempts.
 place() {
     local try why
-    # The API server translates WebSockets to SPDY, which doubles the time. A proxy may pass only WebSockets, so a retry uses those.
+    # The API server translates WebSockets to SPDY, which doubles the time. A proxy may pass only WebSockets, so a retry uses them.
     export KUBECTL_REMOTE_COMMAND_WEBSOCKETS=false
     for try in 1 2 3; do
-        # Checked on every attempt, because a crashing member's container is restarted a few times.
+        # Every attempt waits for the pod, because a crashing member's container is restarted a few times.
         await "$TARGET to run" member_runs
         await "the volume of $TARGET to expand" volume_is_expanded
-        # An evicted pod of this Job may have delivered it.
+        # An evicted pod of this Job may have delivered the backup already.
         if cluster_state_read && [ "$(cluster_state_get recovered)" = "$RECOVERY" ]; then return 0; fi
         log_status "waiting: copying the backup to the volume of $TARGET"
         event_report_status
@@ -296,7 +296,8 @@ await_outcome() {
     file_read "$STATE_DIR/status" >"$TERMINATION_LOG" || true
 }
 
-# is_blocked: whether the member has reported an obstacle for long enough that it must concern this file, not its earlier absence.
+# is_blocked: whether the member has reported an obstacle for UNREADY_SECONDS. A more recent obstacle may only mean that the backup had
+# not arrived yet.
 is_blocked() {
     case $(cluster_state_get recovery-hold) in
         "$RECOVERY: "*) clock_elapsed "$(clock_first_seen "$STATE_DIR/blocked-since")" "$UNREADY_SECONDS" ;;

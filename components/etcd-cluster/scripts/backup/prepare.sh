@@ -2,8 +2,8 @@
 # Turns the backup that fetch.sh downloads into the member's data directory, so that its volume never holds a snapshot file too. A
 # temporary etcd runs on that directory, which tests it, gives root this stack's password and disarms the backup's alarms.
 #
-# Nothing logs in here: the member may apply the WAL again, and with simple tokens it would derive one that anyone can guess. The
-# member verifies the password instead; see member/inherit.sh.
+# This script never logs in: the member may apply the WAL again, and with simple tokens it would derive a token from the login that
+# anyone can guess. The member verifies the password instead; see member/inherit.sh.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -46,7 +46,7 @@ main() {
     facts_set prepared yes
 }
 
-# await_fact FACT: waits until fetch.sh has recorded it, or exits if place.sh ends first.
+# await_fact FACT: waits until fetch.sh has recorded FACT, or exits if place.sh ends first.
 await_fact() {
     until [ -n "$(facts_get "$1")" ]; do
         if [ -n "$(facts_get ended)" ]; then exit 0; fi
@@ -54,8 +54,8 @@ await_fact() {
     done
 }
 
-# start_etcd: starts the temporary etcd, without a quota, and makes it accept the token of root_token. fetch.sh hashes the file
-# during its restore. Nothing is reported before that has passed, because a wrong hash explains every other failure.
+# start_etcd: restores the snapshot and starts the temporary etcd, without a quota and accepting the token of root_token. fetch.sh
+# hashes the file meanwhile. A failure is reported only after the hash has matched, because a wrong hash would explain it.
 start_etcd() {
     local request member restored=yes
     request=$(facts_get request)
@@ -83,19 +83,19 @@ restore_for() {
         "$(snapshot_revision_bump "$revision" "$(facts_get high-revisions)")" --skip-hash-check
 }
 
-# stays_without_auth: whether both this stack and the backup have auth off. Its users then stay as they are.
+# stays_without_auth: whether both this stack and the backup have auth off. The backup's users then stay unchanged.
 stays_without_auth() {
     [ "$AUTH" = off ] && step_run_bounded 15 etcdctl --endpoints="$RESTORED_URL" --dial-timeout=5s --command-timeout=10s user list >/dev/null 2>&1
 }
 
-# stop_etcd: stops the temporary etcd. If it has to be killed, its WAL has the corrections.
+# stop_etcd: stops the temporary etcd. If etcd has to be killed, its WAL still has the new password and the disarmed alarms.
 stop_etcd() {
     # shellcheck disable=SC2034 # read by lib/step.sh
     CHILD=$RESTORED_PID
     step_stop_child
 }
 
-# trim_wal: drops the 64 MB that etcd preallocates for each WAL file. A full member has no space for them beside its own.
+# trim_wal: drops the 64 MB that etcd preallocates for each WAL file. A member with a full volume has no space for them.
 trim_wal() {
     local file
     rm -f "$WORK_DIR"/proof/member/wal/*.tmp

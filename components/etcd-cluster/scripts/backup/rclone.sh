@@ -17,8 +17,8 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/store.sh"
 . "$SCRIPTS_DIR/backup/lib/archive.sh"
 
-# main KEY REMOTE ARGS...: with a KEY, which is a fingerprint or `current`, the remote "sealed" shows the files of that key in
-# REMOTE decrypted. Their names end in .FINGERPRINT.enc.
+# main KEY REMOTE ARGS...: runs rclone with ARGS. With a KEY, which is a fingerprint or `current`, the remote "sealed" shows the files
+# of that key in REMOTE decrypted. Their names end in .FINGERPRINT.enc.
 main() {
     local key="$1"
     store_open

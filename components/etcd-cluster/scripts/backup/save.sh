@@ -22,7 +22,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/source.sh"
 
 : "${POD_UID:?}"
-TAKEN=${TAKEN:-}                          # the time for the name of a base that follows one from the future
+TAKEN=${TAKEN:-}                          # overrides the time in the name, so that the archiver's base sorts after one dated in the future
 
 # main: saves one snapshot in the work directory.
 main() {

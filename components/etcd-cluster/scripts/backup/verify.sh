@@ -25,7 +25,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 
 NO_BACKUP="The file does not count as a backup. $FAILURE_HINT"
 
-# main: restores, logs in and compares.
+# main: restores the snapshot, logs in, compares hashes and writes the manifest.
 main() {
     step_begin
     scratch_start || step_fail restore "$SCRATCH_ERROR. $NO_BACKUP"
@@ -55,7 +55,7 @@ require_auth() {
     esac
 }
 
-# verify_hashes: compares with the live members. Retries, because they may compact meanwhile.
+# verify_hashes: compares the restored etcd with the live members. It retries, because the members may compact meanwhile.
 verify_hashes() {
     local try
     compare_read_revision || step_fail restore "cannot read the hash of the restored etcd: $CTL_ERROR. $NO_BACKUP"

@@ -94,7 +94,7 @@ databases_problem() {
     fi
 }
 
-# databases_pods_stay: whether no member's pod is terminating. Such a member still serves, but is about to stop.
+# databases_pods_stay: whether no member's pod is terminating. A terminating member still serves, but is about to stop.
 databases_pods_stay() {
     local i names=''
     for i in $(pod_ordinals "$STS_REPLICAS"); do names="$names pod/$SET_NAME-$i"; done
@@ -110,7 +110,7 @@ databases_next_candidate() {
         {
             free = $3 - $4
             worth = ($3 >= 104857600 && free >= 0.45 * $3) || ($5 > 0 && $3 >= 0.8 * $5 && free >= gain * $5)
-            # Space for the other files on the volume. Keep in sync with storage/database-quota.ts.
+            # The other files on the volume need this much space, as in the rule for the largest quota.
             reserved = 536870912
             if (reserved > volume / 2) reserved = volume / 2
             if ((worth || index(full, " " $1 " ")) && (volume == 0 || $3 + $4 + reserved <= volume)) print $1, $2, $3, $4

@@ -104,14 +104,14 @@ defragment() {
     SINCE=$(clock_now)
 }
 
-# renew_lock: keeps the lock from expiring, until it is killed or the longest defragmentation has ended.
+# renew_lock: keeps the lock from expiring, until this process is killed or LONGEST seconds have passed.
 renew_lock() {
     local began
     began=$(clock_now)
     while sleep 10 && ! clock_elapsed "$began" "$LONGEST"; do lock_rewrite "pod $POD_NAME"; done
 }
 
-# await_healthy: waits until another member may pause and PAUSE seconds have passed since the previous one.
+# await_healthy: waits until another member may be defragmented, and PAUSE seconds have passed since the last defragmentation.
 await_healthy() {
     local began
     began=$(clock_now)

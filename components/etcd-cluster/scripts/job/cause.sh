@@ -48,7 +48,7 @@ cause_of_pod() {
     if [ -n "${why:-}" ]; then printf '%s %s\n' "$1" "$why"; fi
 }
 
-# cause_of_absence POD: why the StatefulSet controller cannot create the pod or its PVC.
+# cause_of_absence POD: prints why the StatefulSet controller cannot create the pod or its PVC.
 cause_of_absence() {
     local event text class
     event=$(observe_last_failed_create "$1")
@@ -60,7 +60,8 @@ cause_of_absence() {
     printf 'admission %s %s' "$class" "${text#*failed error: }"
 }
 
-# cause_of_image ORDINAL POD UID: which image cannot be pulled, and why. Never final for an outdated pod, whose image may change.
+# cause_of_image ORDINAL POD UID: prints which image cannot be pulled, and why. The cause is never final for an outdated pod, whose
+# image may change.
 cause_of_image() {
     local line text class
     line=$(observe_image_failure "$2")
@@ -72,7 +73,7 @@ cause_of_image() {
     printf 'image %s the image of container %s cannot be pulled: %s' "$class" "$(observe_get container "$line")" "$text"
 }
 
-# cause_of_no_node POD: why the pod is not scheduled. The PVC is checked first because the scheduler waits for it.
+# cause_of_no_node POD: prints why the pod is not scheduled. The PVC is checked first, because the scheduler waits for it.
 cause_of_no_node() {
     local claim="datadir-$1" unscheduled text
     unscheduled=$(observe_condition PodScheduled "$1")
@@ -93,8 +94,8 @@ cause_of_no_node() {
     printf 'scheduling wait cannot be scheduled: %s' "$(observe_get text "$unscheduled")"
 }
 
-# cause_of_crash ORDINAL POD UID: why etcd crashed, unless it is running again. Falls back to the container's last state, because
-# the kubelet drops events of a noisy pod, and an OOM kill under cgroup v2 kills the scripts together with etcd.
+# cause_of_crash ORDINAL POD UID: prints why etcd crashed, unless it is running again. It falls back to the container's last state,
+# because the kubelet drops events of a noisy pod, and an OOM kill under cgroup v2 kills the scripts together with etcd.
 cause_of_crash() {
     local ended output class=final
     ended=$(observe_condition ended "$2")
@@ -121,7 +122,7 @@ cause_probe_output() {
     printf '%s' "${output#*probe failed: }"
 }
 
-# cause_of_running_pod ORDINAL POD UID: the cause that a running pod reports itself, or a wrong cluster domain.
+# cause_of_running_pod ORDINAL POD UID: prints the cause that a running pod reports itself, or a wrong cluster domain.
 cause_of_running_pod() {
     local status output why kind=member
     status=$(cause_probe_output "$2" "$3")
@@ -136,8 +137,8 @@ cause_of_running_pod() {
     printf '%s' "$why"
 }
 
-# cause_of_foreign_volume ORDINAL STATUS: what to do if the pod refuses another cluster's data. The cluster state decides, because
-# the kubelet drops the events of a pod that has been unready for long. An outdated pod may not know confirmKeptVolumes yet.
+# cause_of_foreign_volume ORDINAL STATUS: prints the remediation if the pod refuses another cluster's data. The cluster state decides,
+# because the kubelet drops the events of a long unready pod. An outdated pod may not know confirmKeptVolumes yet.
 cause_of_foreign_volume() {
     local report obstacle='' class=final
     report=$(cluster_state_get "member-$1" | cut -d ' ' -f 1)
@@ -162,8 +163,8 @@ cause_kept_volumes_lack_quorum() {
     done
 }
 
-# cause_of_no_answer ORDINAL: why a running pod is unreachable. A single member needs no DNS, so it can be Ready in a wrong
-# domain.
+# cause_of_no_answer ORDINAL: prints a cause if a running pod is unreachable because of a wrong cluster domain. A single member needs no
+# DNS, so it can be Ready in a wrong domain.
 cause_of_no_answer() {
     local domain
     if ! dns_domain_is_wrong "$1"; then return 0; fi
@@ -172,7 +173,7 @@ cause_of_no_answer() {
         "$CLUSTER_DOMAIN" "$CLUSTER_DOMAIN" "${domain:+, which is $domain}"
 }
 
-# cause_of_start POD UID: why the pod's containers are not running or not ready.
+# cause_of_start POD UID: prints why the pod's containers are not running or not ready.
 cause_of_start() {
     local line text
     line=$(observe_start_failure "$1")
@@ -190,7 +191,7 @@ cause_text() {
     causes_file_get text "$(causes_file_line "$1")" | cut -c 1-700
 }
 
-# cause_text_or_hint ORDINAL: prints cause_text, or where to look if no cause is known.
+# cause_text_or_hint ORDINAL: prints cause_text, or the command to describe the pod if no cause is known.
 cause_text_or_hint() {
     local text
     text=$(cause_text "$1")

@@ -18,8 +18,8 @@ disruption_member_problems() {
     done
 }
 
-# disruption_others_stay ORDINAL: whether no other member's PVC is being deleted, as after a `member replace` that was killed. Such a
-# member counts as missing. Fails with KUBE_ERROR.
+# disruption_others_stay ORDINAL: whether no other member's PVC is being deleted, as after a `member replace` that was killed. A member
+# whose PVC is being deleted counts as missing. Fails with KUBE_ERROR.
 disruption_others_stay() {
     local i names=''
     for i in $(pod_ordinals "$STS_REPLICAS"); do names="$names datadir-$SET_NAME-$i"; done

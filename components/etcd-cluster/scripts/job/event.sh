@@ -64,7 +64,8 @@ event_emit() {
     KUBE_ERROR=$saved_error
 }
 
-# event_write REASON COUNT: creates or replaces the event. Whatever COUNT earlier writes suggest, it may exist or have expired.
+# event_write REASON COUNT: creates or replaces the event. COUNT, the number of earlier writes, only decides which is tried first,
+# because an event may have expired, or may exist after a write that seemed to fail.
 event_write() {
     local all="/api/v1/namespaces/$POD_NAMESPACE/events"
     if [ "$2" -gt 0 ] && kube replace --raw "$all/$(event_name "$1")" -f "$SCRATCH_DIR/event" >/dev/null; then return 0; fi

@@ -1,21 +1,21 @@
 #!/bin/sh
-# The lock that lets only one Job or command disrupt a member at a time; cli/cluster/lock.ts takes it too. It is the key `lock` of
-# the cluster-state ConfigMap: "VERSION HOLDER", or only "VERSION" while it is free, so every write changes it.
+# The lock that lets only one Job or command disrupt a member at a time; `etcd-cluster` takes it too. It is the key `lock` of the
+# cluster-state ConfigMap: "VERSION HOLDER", or only "VERSION" while it is free, so every write changes it.
 #
-# A Job calls lock_observe, checks the members, and then calls lock_take. That succeeds only if the value is unchanged, which
-# proves that nobody has disrupted a member since the checks began.
+# A Job calls lock_observe, checks the members, and then calls lock_take. lock_take succeeds only if the value is unchanged, which shows
+# that no other holder has disrupted a member since the checks began.
 #
 # Sets: KUBE_ERROR LOCK_SEEN
 
-LOCK_SECONDS=${LOCK_SECONDS:-60}          # a lock that keeps its value for this long has lost its holder; must match lock.ts
+LOCK_SECONDS=${LOCK_SECONDS:-60}          # a lock that keeps its value for this long has lost its holder
 LOCK_SEEN=''
 
-# lock_observe: notes the value from the last cluster_state_read.
+# lock_observe: records the lock's value from the last cluster_state_read in LOCK_SEEN.
 lock_observe() {
     LOCK_SEEN=$(cluster_state_get lock)
 }
 
-# lock_holder: prints the holder from the last cluster_state_read, or nothing.
+# lock_holder: prints the lock's holder from the last cluster_state_read, or nothing.
 lock_holder() {
     cluster_state_get lock | cut -s -d ' ' -f 2-
 }
@@ -42,7 +42,7 @@ lock_write() {
 # A lock that cannot be released expires.
 lock_rewrite() {
     local try
-    # shellcheck disable=SC2034 # only counts
+    # shellcheck disable=SC2034 # `try` only counts the attempts
     for try in 1 2 3; do
         if cluster_state_read && { [ "$(lock_holder)" != "pod $POD_NAME" ] || lock_write "$1"; }; then return 0; fi
     done

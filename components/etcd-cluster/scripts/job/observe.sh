@@ -3,7 +3,7 @@
 #
 # Sets: no globals
 
-# observe_is_due: whether five seconds have passed since the last poll. Success counts as a poll.
+# observe_is_due: whether five seconds have passed since the last poll. If so, it records a new poll.
 observe_is_due() {
     local last
     last=$(file_read "$STATE_DIR/polled")
@@ -69,8 +69,8 @@ observe_last_failed_create() {
     } END { print last }' "$STATE_DIR/events"
 }
 
-# observe_last_job_event JOB: prints the latest event about that Job or its pods. The kubelet follows the warning that names an
-# image with others that do not, so those are skipped.
+# observe_last_job_event JOB: prints the latest event about that Job or its pods. It skips the kubelet's ImagePullBackOff and
+# ErrImagePull warnings, which follow the warning that names the image and would hide it.
 observe_last_job_event() {
     awk -v job="$1" '/"Error: (ImagePullBackOff|ErrImagePull)"$/ { next } ($2 == "Pod" && index($3, job "-") == 1) || ($2 == "Job" && $3 == job) { last = $0 } END { print last }' "$STATE_DIR/events"
 }

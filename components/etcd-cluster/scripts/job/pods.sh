@@ -34,7 +34,7 @@ pods_read() {
     pods_merge_equal_revisions
 }
 
-# pods_merge_equal_revisions: gives pods the newest revision in the pods file if theirs has the same template.
+# pods_merge_equal_revisions: in the pods file, replaces a pod's revision with REVISION if both have the same template.
 pods_merge_equal_revisions() {
     local revision
     # shellcheck disable=SC2013 # one word per revision
@@ -46,8 +46,8 @@ pods_merge_equal_revisions() {
     done
 }
 
-# pods_read_template REVISION: caches that revision's pod template, without the marks of kubectl rollout and Reloader; see
-# preflight/kubectl-rollout.ts. The file is empty if the revision is gone, or if the Role of an earlier version forbids it.
+# pods_read_template REVISION: caches that revision's pod template, without the annotations and variables that kubectl rollout and
+# Reloader add. The file is empty if the revision is gone, or if the Role of an earlier version forbids reading it.
 pods_read_template() {
     local template revision="$1"
     if [ -e "$STATE_DIR/template-$revision" ]; then return 0; fi

@@ -49,7 +49,7 @@ reason_code() {
         NR > 1 { code = $1; sub(/:.*/, "", code); sub(/^[^ ]+ /, ""); if (status ~ $0) { print code; exit } }'
 }
 
-# reason_sentence STATUS: prints the text for people.
+# reason_sentence STATUS: prints the status without its reason code.
 reason_sentence() {
     printf '%s' "${1% reason-code: *}"
 }

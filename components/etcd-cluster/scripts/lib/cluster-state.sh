@@ -4,7 +4,7 @@
 #
 # Sets: CLUSTER_STATE_SEEN KUBE_ERROR STS_SEEN
 
-RECOVER_FROM=etcd-cluster/recover-from    # must match the annotation in the request ConfigMap
+RECOVER_FROM=etcd-cluster/recover-from    # the annotation of the request ConfigMap that holds Pulumi's request
 CLUSTER_STATE_SEEN=no STS_SEEN=no         # which objects the last cluster_state_read_with_statefulset found
 
 # cluster_state_read_with_statefulset: cluster_state_read and kube_read_statefulset in one call, because every kubectl call costs
@@ -22,7 +22,8 @@ cluster_state_read_with_statefulset() {
     [ "$CLUSTER_STATE_SEEN" = yes ] && [ "$STS_SEEN" = yes ]
 }
 
-# cluster_state_await CODE STATUS: retries cluster_state_read_with_statefulset until it succeeds, and reports that meanwhile.
+# cluster_state_await CODE STATUS: retries cluster_state_read_with_statefulset until it succeeds. Meanwhile the pod's status is STATUS
+# and the error.
 cluster_state_await() {
     until cluster_state_read_with_statefulset; do
         log_phase waiting
@@ -31,12 +32,10 @@ cluster_state_await() {
     done
 }
 
-# cluster_state_read [OBJECT]: fetches the ConfigMaps for cluster_state_get, and the StatefulSet if OBJECT names it. Sets
-# KUBE_ERROR and fails if the cluster state is unreadable.
-# Besides the keys that pods wrote, it provides `version`, `uid`, `announced` (the request as a pod relayed it), and the request's
-# annotations without their prefix. A missing or forbidden request ConfigMap counts as no
-# request: that happens while an upgrade of this program is reverted. Pods can write anything to the cluster state and must not be
-# able to forge a request, so reserved keys are dropped, and values are quoted to keep them on one line.
+# cluster_state_read [OBJECT]: fetches the ConfigMaps for cluster_state_get, and the StatefulSet if OBJECT names it. Sets KUBE_ERROR and
+# fails if the cluster state is unreadable. A missing or forbidden request ConfigMap counts as no request: that happens while an upgrade
+# of this program is reverted. Pods can write anything to the cluster state and must not be able to forge a request, so data keys that
+# shadow a derived key (see ../README.md) are dropped, and values are quoted onto one line.
 cluster_state_read() {
     local template code=0
     # shellcheck disable=SC2016 # the $ signs belong to the template

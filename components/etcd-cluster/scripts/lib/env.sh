@@ -12,7 +12,7 @@ set -eu
 # A proxy that the platform injects is only for the backup store. busybox wget ignores NO_PROXY.
 export PLATFORM_NO_PROXY="${PLATFORM_NO_PROXY-${NO_PROXY:-${no_proxy:-}}}" NO_PROXY='*'
 unset http_proxy
-PATH=${PATH#/scripts/bin:}                # users find etcdctl.sh there under the name etcdctl
+PATH=${PATH#/scripts/bin:}                # /scripts/bin/etcdctl is the users' wrapper, and the scripts need the real etcdctl
 DATA_ROOT=${DATA_ROOT:-/var/run/etcd}     # the persistent volume
 SECRETS_DIR=${SECRETS_DIR:-/secrets}
 TERMINATION_LOG=${TERMINATION_LOG:-/dev/termination-log}  # shown by `kubectl describe` and Pulumi, and read by the rollout
@@ -23,19 +23,19 @@ TLS_DIR=${TLS_DIR:-}                      # holds ca.crt, tls.crt and tls.key; e
 TLS_OTHER_DIR=${TLS_OTHER_DIR:-}          # during a TLS migration, holds a second ca.crt to trust
 AUTH=${AUTH:-on}
 PASSWORD_KEY=${PASSWORD_KEY:-password}    # the key in the root password Secret
-MAX_REPLICAS=${MAX_REPLICAS:-9}           # must match names.ts
+MAX_REPLICAS=${MAX_REPLICAS:-9}           # the largest supported cluster
 CLIENT_PORT=2379
 PEER_PORT=2380
 METRICS_PORT=2381
 ROLLBACK_ALARM='memberID:1 alarm:NOSPACE' # stops client writes during a rollback; no member has this ID
 
-# env_use_state_dir PATH: keeps state there, and files that no later decision reads in SCRATCH_DIR. Probes must not fork for this.
+# env_use_state_dir PATH: sets STATE_DIR to PATH, and SCRATCH_DIR below it. Every probe calls this, so it forks only once per pod.
 env_use_state_dir() {
     STATE_DIR=$1 SCRATCH_DIR=$1/scratch
     if [ ! -d "$SCRATCH_DIR" ]; then mkdir -p "$SCRATCH_DIR"; fi
 }
 
-env_use_state_dir "${STATE_DIR:-/state}"  # in memory, lives as long as the pod
+env_use_state_dir "${STATE_DIR:-/state}"  # a volume in memory, which lives as long as the pod
 COMMAND_NAME=$REQUEST_NAME-command        # the ConfigMap with the request of the etcd-cluster command
 DATA_DIR=$DATA_ROOT/default.etcd
 PASSWORD_FILE=$SECRETS_DIR/root-password/$PASSWORD_KEY

@@ -1,10 +1,10 @@
 #!/bin/sh
-# The confirmation that lets a stack use the volumes that `pulumi destroy` has kept: ORDINAL-UID for each PVC, with the first eight
-# digits of its UID, separated by commas. It must match recovery/kept-volumes.ts.
+# The value of confirmKeptVolumes, which lets a stack use the volumes that `pulumi destroy` has kept. It is a comma-separated list with
+# one part for each PVC: the ordinal, a hyphen, and the first eight digits of the PVC's UID.
 #
 # Sets: no globals
 
-# kept_list ORDINALS...: prints the confirmation for those of these pods' PVCs that exist. Fails if it finds none.
+# kept_list ORDINALS...: prints the value of confirmKeptVolumes for the existing PVCs of these pods. Fails if none exists.
 kept_list() {
     local i names=''
     for i in "$@"; do names="$names datadir-$SET_NAME-$i"; done
@@ -19,7 +19,7 @@ kept_is_confirmed() {
     own=$(kept_list "$ORDINAL") && text_contains ",$own," ",$(cluster_state_get kept-volumes),"
 }
 
-# kept_chosen foreign|data: prints the part of each desired PVC that confirmKeptVolumes names. If it names none, volumes with this
+# kept_chosen foreign|data: prints ORDINAL-UID for each desired PVC that confirmKeptVolumes names. If it names none, volumes with this
 # stack's identity (`data`) are all chosen. Needs STS_REPLICAS.
 kept_chosen() {
     local all
@@ -30,7 +30,7 @@ kept_chosen() {
     if [ "$1" = data ]; then cat "$SCRATCH_DIR/desired.$$"; fi
 }
 
-# kept_is_chosen foreign|data: whether this pod's PVC is among them.
+# kept_is_chosen foreign|data: whether kept_chosen includes this pod's PVC.
 kept_is_chosen() {
     kept_chosen "$1" | grep -q "^$ORDINAL-"
 }
@@ -60,8 +60,8 @@ kept_obstacle() {
     fi
 }
 
-# kept_groups: prints "TIME LIST" for each generation that kept_obstacle has found, the latest first. A generation began when its
-# first volume had it.
+# kept_groups: prints "TIME LIST" for each recovery generation that kept_obstacle has found, the latest first. TIME is the earliest time
+# at which one of the generation's volumes recorded it.
 kept_groups() {
     awk '{
             list[$2] = list[$2] "," $1
@@ -70,7 +70,7 @@ kept_groups() {
         END { for (generation in list) print began[generation], substr(list[generation], 2) }' "$SCRATCH_DIR/generations.$$" | sort -rn
 }
 
-# kept_command [LIST]: prints the command that confirms those PVCs, by default all.
+# kept_command [LIST]: prints the command that sets confirmKeptVolumes to LIST, by default to all PVCs.
 kept_command() {
     local list="${1:-}"
     if [ -z "$list" ]; then

@@ -6,7 +6,7 @@
 #
 # Sets: KUBE_ERROR STS_LIVE STS_PODS STS_REPLICAS STS_SETTLED STS_SIZE STS_UID
 
-STORAGE_SIZE=etcd-cluster/storage-size    # must match names.ts
+STORAGE_SIZE=etcd-cluster/storage-size    # the StatefulSet's annotation with the desired volume size
 
 KUBE_ERROR=''                             # why the last call failed
 
@@ -34,7 +34,7 @@ kube_read_statefulset() {
     kube_parse_statefulset $(cat "$SCRATCH_DIR/statefulset.$$")
 }
 
-# kube_parse_statefulset WORDS...: sets those globals from a response.
+# kube_parse_statefulset WORDS...: sets the STS_ variables from the seven words that describe the StatefulSet.
 kube_parse_statefulset() {
     if [ $# -ne 7 ] || ! text_is_number "$2" || ! text_is_number "$3"; then
         KUBE_ERROR="the API server sent an invalid response for StatefulSet $SET_NAME"

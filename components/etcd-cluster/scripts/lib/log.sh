@@ -24,7 +24,7 @@ log_reason() {
     fi
 }
 
-# log_phase waiting|starting|running: tells the liveness probe what to expect of etcd.
+# log_phase waiting|starting|running: records the phase, from which the liveness probe knows whether etcd must answer.
 log_phase() {
     file_write "$STATE_DIR/phase" "$1"
 }

@@ -71,7 +71,7 @@ membership_own_members() {
     printf '%s\n' "$LIST" | membership_to_ordinals | sort -rn
 }
 
-# membership_ordinals LINES: prints the ordinals of those members that belong to this StatefulSet.
+# membership_ordinals LINES: prints the ordinal of each member in LINES that belongs to this StatefulSet.
 membership_ordinals() {
     printf '%s\n' "$1" | membership_to_ordinals | cut -d ' ' -f 1
 }
@@ -113,7 +113,7 @@ membership_quorum_survives() {
     [ "$serving" -gt $(($(wc -l <"$SCRATCH_DIR/voters.$$") / 2)) ]
 }
 
-# membership_voters_without ID: prints the lines of LIST for all other voters.
+# membership_voters_without ID: prints the lines of LIST for all voters except the member ID.
 membership_voters_without() {
     membership_awk -v id="$1" '$1 != id "" && $6 != "true"'
 }

@@ -5,12 +5,12 @@
 # Sets: no globals
 
 VETO_SECONDS=${VETO_SECONDS:-60}
-# Gives the request a new nonce. Unsetting and setting it would need a successful `pulumi up` in between, and so a quorum.
+# This command gives the request a new nonce. Unsetting and setting the request would need a `pulumi up` in between, and so a quorum.
 REPEAT_REQUEST="pulumi up --replace '**:RandomString::*-recovery'"
-# What to do when a snapshot does not fit on the volume.
+# The remediation for a snapshot that does not fit on the volume.
 NO_SPACE_HINT="Raise storageSize, or restore onto an empty volume: see docs/disaster-recovery.md, 'The backup does not fit'"
 
-# request_pending: prints the request, unless it was already completed or refused.
+# request_pending: prints the recovery request, unless it was already completed or refused.
 request_pending() {
     local request
     if ! cluster_state_is_initialized; then return 0; fi
@@ -20,8 +20,8 @@ request_pending() {
     fi
 }
 
-# request_has_expired REQUEST: whether it is a request of the etcd-cluster command that has not begun in time. Only the pod that
-# would carry it out asks: a member whose clock is ahead must still veto it.
+# request_has_expired REQUEST: whether REQUEST comes from the etcd-cluster command and has not begun in time. Only the pod that would
+# carry it out may call this: a member whose clock is ahead must still veto the request.
 request_has_expired() {
     local expires
     expires=$(cluster_state_get expires)
@@ -41,12 +41,12 @@ request_ordinal() {
     request_ordinal_of "$(request_pending)"
 }
 
-# request_names_this_pod REQUEST: whether this pod is to carry it out.
+# request_names_this_pod REQUEST: whether REQUEST names this pod's ordinal.
 request_names_this_pod() {
     [ "${1%% *}" = "$ORDINAL" ]
 }
 
-# request_snapshot_name REQUEST: prints the file name, or nothing for a recovery from the member's own data.
+# request_snapshot_name REQUEST: prints the snapshot's file name, or nothing for a recovery from the member's own data.
 request_snapshot_name() {
     printf '%s' "$1" | cut -d ' ' -f 3
 }

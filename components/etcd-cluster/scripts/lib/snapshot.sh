@@ -35,7 +35,7 @@ snapshot_check() {
 
 # snapshot_restore_member FILE DIRECTORY NAME PEER_URL REQUEST BUMP [FLAGS...]: creates the data of a cluster of one. The request is
 # part of the cluster token, so the member and cluster IDs are new, and members of the previous generation cannot connect. Earlier
-# revisions are compacted, so a watcher is told to read again.
+# revisions are marked as compacted, so that watchers read all keys again.
 snapshot_restore_member() {
     local file="$1" directory="$2" name="$3" url="$4" request="$5" bump="$6"
     shift 6
@@ -45,14 +45,15 @@ snapshot_restore_member() {
         --bump-revision="$bump" --mark-compacted "$@" >"$SCRATCH_DIR/snapshot-error" 2>&1
 }
 
-# snapshot_revision: prints the revision in snapshot-status.
+# snapshot_revision: prints the revision of the snapshot whose status was last written to the file snapshot-status.
 snapshot_revision() {
     file_read "$STATE_DIR/snapshot-status" | cut -d , -f 2 | tr -d ' '
 }
 
-# snapshot_revision_bump REVISION HIGH: prints the amount to add to a snapshot's revision. The first revision comes from the clock,
-# so it exceeds every earlier restore and the writes since. 50,000 a second since 2026 stay below 10^14, where Lua starts to round,
-# until 2089. If HIGH is yes, the cluster is above that already, and counts microseconds. If the clock is behind, this adds one billion.
+# snapshot_revision_bump REVISION HIGH: prints the amount to add to a snapshot's revision. The first revision comes from the clock, so
+# it exceeds every earlier restore and the writes since. At 50,000 per second since 2026, it stays below 10^14, where Lua starts to
+# round, until 2089. If HIGH is yes, the cluster has passed 10^14 already, and the first revision is the time in microseconds. If the
+# clock is behind even that, the bump is one billion.
 snapshot_revision_bump() {
     local revision="$1" bump now
     if ! text_is_number "$revision"; then revision=0; fi
@@ -63,8 +64,8 @@ snapshot_revision_bump() {
     echo "$bump"
 }
 
-# snapshot_checksums DIRECTORY: prints a line for each file of a data directory. It only has to expose an accident, and busybox takes
-# several times as long for SHA-256.
+# snapshot_checksums DIRECTORY: prints the MD5 of each file of a data directory. The checksums only have to expose accidental damage,
+# and busybox takes several times as long for SHA-256.
 snapshot_checksums() {
     (cd "$1" && md5sum member/*/*)
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Text helpers. They call no service.
+# Helpers for strings, numbers and version numbers.
 #
 # Sets: no globals
 

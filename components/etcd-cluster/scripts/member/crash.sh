@@ -1,9 +1,9 @@
 #!/bin/sh
-# Why etcd crashed, and the repair of a member whose data is corrupt.
+# Diagnoses etcd's crashes, and decides when a member with corrupt data is rebuilt.
 #
 # Sets: no globals
 
-VISIBLE_CRASHES=${VISIBLE_CRASHES:-3}     # this many end the container; later, CrashLoopBackOff would delay repairs and restores
+VISIBLE_CRASHES=${VISIBLE_CRASHES:-3}     # crashes that end the container; after more, CrashLoopBackOff would delay repairs and restores
 MAX_REPAIRS=3                             # per volume: a disk that keeps corrupting data must be replaced
 
 # crash_relay_log: copies etcd's log to the container log, and keeps the first lines that explain a crash: fatal entries in each
@@ -45,8 +45,8 @@ crash_cause() {
     esac
 }
 
-# crash_message CAUSE STATUS: prints what happened, whether data is safe, and what to do. It does not change from crash to crash, so
-# that Kubernetes counts one event instead of dropping many.
+# crash_message CAUSE STATUS: prints what happened, whether data is safe, and what to do. The text is the same for every crash with that
+# cause, so that Kubernetes counts one event instead of dropping many.
 crash_message() {
     local error text
     error=$(file_read "$STATE_DIR/fatal" | sed 's/^.*"msg":"//; s/","stacktrace.*//; s/",.*"error":"/: /; s/"}$//; s/\\"/"/g; q' | cut -c 1-160)
@@ -85,7 +85,7 @@ crash_report() {
     cause=$(crash_cause "$1")
     # Two exits are not crashes: a join that lost a race against another join, and a removed member that stops untidily.
     if [ "$cause" = unknown ] && { [ ! -d "$DATA_DIR/member/wal" ] || grep -qs 'server is stopping' "$STATE_DIR/fatal"; }; then return 0; fi
-    # shellcheck disable=SC2034 # the cause before the previous one drops out
+    # shellcheck disable=SC2034 # `earlier` only absorbs the oldest cause
     if [ "$2" -lt 600 ] && [ -e "$STATE_DIR/crashes" ]; then read -r count previous earlier <"$STATE_DIR/crashes"; fi
     file_write "$STATE_DIR/crashes" "$((count + 1)) $cause $previous"
     log_reason "crash-$cause" "$(crash_message "$cause" "$1")"

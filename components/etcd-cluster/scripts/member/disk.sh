@@ -1,5 +1,5 @@
 #!/bin/sh
-# What this volume records about its data: the owner, the member ID, the cluster ID and the recovery generation.
+# The files on the volume that identify its data: the owner, the member ID, the cluster ID and the recovery generation.
 #
 # Sets: no globals
 
@@ -31,7 +31,7 @@ disk_is_from_other_namespace() {
     [ -n "$LINE" ] && [ "$LINE" != "$POD_NAMESPACE" ]
 }
 
-# disk_record_member ID: assigns this volume to that member. The data directory has no WAL at this point, so it can be deleted.
+# disk_record_member ID: assigns this volume to the member ID. The data directory has no WAL at this point, so it can be deleted.
 disk_record_member() {
     rm -rf "$DATA_DIR"
     rm -f "$DATA_ROOT/cluster-id" "$DATA_ROOT/inherited"

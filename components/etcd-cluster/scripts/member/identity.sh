@@ -42,7 +42,8 @@ identity_refuse_foreign_data() {
     done
 }
 
-# identity_report_refusal foreign|data: sets the status of a volume that was not taken over. The doctor reads the obstacle.
+# identity_report_refusal foreign|data: sets the status of a volume that was not taken over. The reason code carries the output of
+# kept_obstacle, for `etcd-cluster doctor`.
 identity_report_refusal() {
     local steps obstacle=''
     if [ "$CLUSTER_STATE_SEEN $STS_SEEN" != 'yes yes' ]; then
@@ -56,7 +57,7 @@ identity_report_refusal() {
     log_reason "refused-other-cluster $obstacle" "REFUSED: the volume of $POD_NAME holds data of another cluster, such as a destroyed stack. Nothing was changed. $steps See docs/operations.md, 'Destroy and recreate'."
 }
 
-# identity_late_steps: prints what to do once this stack has data. It never advises deleting all PVCs.
+# identity_late_steps: prints the remediation for a refused volume when this stack already has data. It never advises deleting all PVCs.
 identity_late_steps() {
     if takeover_matches_cluster && takeover_matches_generation; then
         printf 'To keep this volume too: "%s".' "$(kept_command || echo etcd-cluster doctor)"

@@ -3,12 +3,12 @@
 # Prepares data that comes from elsewhere for this stack's clients. The file `inherited` on the volume names the next step:
 #
 #   volume       give root this stack's password
-#   snapshot     the same, and disarm the alarms, whose members no longer exist
+#   snapshot     give root this stack's password, and disarm the alarms, whose members no longer exist
 #   log          apply the Raft log, and keep the password
 #   unverified   log in with the new password; auth.sh then removes the file
 #
-# For the first three, etcd takes part in Raft but listens for clients only on a loopback port, where it accepts the token of
-# lib/root.sh. The step needs a leader, and then etcd restarts as usual.
+# For every step but `unverified`, etcd takes part in Raft but listens for clients only on a loopback port, where it accepts the token
+# of lib/root.sh. The step needs a leader, and then etcd restarts as usual.
 #
 # A member with simple tokens derives a token that anyone can guess from each login at a member with JWTs. So nothing logs in on
 # the loopback port, and the logins of a destroyed stack are applied before the restart.
@@ -20,17 +20,17 @@ PRIVATE_URL=http://$LOCAL_ADDRESS:$PRIVATE_PORT
 INHERITED=''      # the step for which etcd was started on the loopback port
 RESET_INTERVAL_SECONDS=60   # each attempt restarts etcd twice
 
-# inherit_mark STEP: records the next step.
+# inherit_mark STEP: records STEP in the file `inherited`.
 inherit_mark() {
     file_write_durable "$DATA_ROOT/inherited" "$1"
 }
 
-# inherit_pending: prints the step that needs the loopback port, or nothing.
+# inherit_pending: prints the recorded step if it needs the loopback port, or nothing.
 inherit_pending() {
     file_read "$DATA_ROOT/inherited" | sed '/^unverified$/d'
 }
 
-# inherit_finish: one attempt at that step, and at the restart. Several members may do this at once.
+# inherit_finish: tries the step in INHERITED once, and restarts etcd if it worked. Several members may do this at once.
 inherit_finish() {
     if [ -z "$(inherit_pending)" ]; then return 0; fi
     if [ "$INHERITED" = log ]; then
@@ -47,7 +47,7 @@ inherit_finish() {
     kill "$ETCD"
 }
 
-# inherit_disarm_alarms: disarms a snapshot's alarms. Those of a kept volume are still true.
+# inherit_disarm_alarms: disarms the alarms in a restored snapshot. A kept volume's alarms still apply, so they stay.
 inherit_disarm_alarms() {
     [ "$INHERITED" != snapshot ] || root_disarm_alarms "$PRIVATE_PORT"
 }
@@ -58,13 +58,13 @@ inherit_restart_for_reset() {
     inherit_mark volume && kill "$ETCD"
 }
 
-# inherit_retry: repeats a reset after which root cannot log in. The Secret may have changed since, or another member may have seen
-# an older one. Fails if there is no such reset.
+# inherit_retry: repeats a password reset after which root cannot log in. The Secret may have changed since, or another member may have
+# seen an older Secret. Fails unless an unverified reset is due for another attempt.
 inherit_retry() {
     [ -e "$DATA_ROOT/inherited" ] && clock_every "$RESET_INTERVAL_SECONDS" reset-password && inherit_restart_for_reset
 }
 
-# inherit_mark_verified: ends a reset. From then on, a wrong Secret must not replace the password.
+# inherit_mark_verified: ends a password reset. From then on, a wrong Secret must not replace the password.
 inherit_mark_verified() {
     if [ "$(file_read "$DATA_ROOT/inherited")" != unverified ]; then return 0; fi
     rm -f "$DATA_ROOT/inherited" && file_flush "$DATA_ROOT"

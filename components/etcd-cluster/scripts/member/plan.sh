@@ -1,5 +1,5 @@
 #!/bin/sh
-# The start plan: how the decision, which runs in a child process, tells process 1 to start etcd.
+# The start plan: the file through which `decide`, a child process, passes etcd's start flags to process 1.
 #
 # Sets: no globals
 

@@ -11,7 +11,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/snapshot.sh"
 
 INCOMING=$DATA_ROOT/incoming              # with a suffix, a copy in progress; without one, a directory that is being deleted
-MARGIN_KB=16384                           # for a member that keeps writing; must match cli/plans/space.ts
+MARGIN_KB=16384                           # free space for a member that keeps writing during the copy
 
 # main describe | unpack KB COPY | accept NAME COPY | discard: runs that step.
 main() {
@@ -31,7 +31,7 @@ free_kb() {
     echo $(($(df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $4 }') - reserve))
 }
 
-# disposable_kb: prints the size of what unpack may delete.
+# disposable_kb: prints the size of the quarantined data and of earlier restores' directories, which unpack may delete.
 disposable_kb() {
     du -sk "$DATA_ROOT/set-aside" "$INCOMING"* "$DATA_ROOT"/backup-*.db/ 2>/dev/null | awk '{ sum += $1 } END { print sum + 0 }'
 }
@@ -50,14 +50,15 @@ unpack() {
     wait "$flushing"
 }
 
-# accept PATH DIRECTORY: lets the member see the directory. The Job of an earlier version may have left a snapshot file there.
+# accept PATH DIRECTORY: renames the complete copy to PATH, where restore.sh finds it. The Job of an earlier version may have left a
+# snapshot file at PATH.
 accept() {
     rm -f "$1"
     mv "$2" "$1"
     file_flush "$DATA_ROOT"
 }
 
-# discard: deletes what this and earlier restores have left. A user's snapshot of such a name is a file, and stays.
+# discard: deletes the directories of this and earlier restores. A user's snapshot named backup-*.db is a file, and stays.
 discard() {
     local directory
     rm -rf "$INCOMING"

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Notices a disk that hangs. etcd then keeps its connections and answers pings, so its clients time out but never move. TERM makes it
-# close them, although it cannot exit. Nothing here may touch the volume.
+# Detects a disk that hangs. etcd then keeps its connections and answers pings, so its clients time out but never fail over. On TERM,
+# etcd closes the connections, although it cannot exit. No function here may touch the volume.
 #
 # Sets: SCRATCH_DIR STALL_SEEN STUCK
 
@@ -11,7 +11,7 @@ PROC=${PROC:-/proc}
 # slow disk, a defragmentation and an incoming snapshot all complete writes.
 stall_loop() {
     local since
-    # The reconcile loop has the same $$.
+    # The reconcile loop has the same $$, so this loop needs its own scratch directory.
     SCRATCH_DIR=$SCRATCH_DIR/stall STUCK='' STALL_SEEN=''
     while sleep 2; do
         if ! stall_continues; then
@@ -23,7 +23,8 @@ stall_loop() {
     done
 }
 
-# stall_continues: whether a thread waits, and neither it nor the device has made progress since the last call.
+# stall_continues: whether a thread of etcd is in uninterruptible sleep, and neither the thread nor the block device has made progress
+# since the last call.
 stall_continues() {
     local previous="$STALL_SEEN"
     stall_find_thread
@@ -41,12 +42,12 @@ stall_find_thread() {
     STUCK=''
 }
 
-# stall_wakeups: prints how often that thread has slept.
+# stall_wakeups: prints how often the thread in STUCK has gone to sleep.
 stall_wakeups() {
     grep '^voluntary_ctxt_switches' "$STUCK/status" 2>/dev/null || true
 }
 
-# stall_writes: prints how many writes the volume's block device has completed, or nothing if it has none, as with NFS. In some
+# stall_writes: prints how many writes the volume's block device has completed, or nothing if there is no device, as with NFS. In some
 # images, /var/run is a link to /run.
 stall_writes() {
     awk -v root="$DATA_ROOT" '
@@ -54,8 +55,8 @@ stall_writes() {
         $1 ":" $2 == device { print $8 }' "$PROC/self/mountinfo" "$PROC/diskstats" 2>/dev/null || true
 }
 
-# stall_handle: reports the hung disk, and stops etcd once that is safe. The liveness probe must then leave the container alone: it
-# could not be killed, but would no longer report the cause.
+# stall_handle: reports the hung disk, and stops etcd once that is safe. The liveness probe must then pass: the kubelet could not kill
+# the container, which would only stop reporting the cause.
 stall_handle() {
     local text="NOT READY: the disk of $POD_NAME hangs, and etcd waits for it. See docs/troubleshooting.md, 'A disk hangs'."
     if etcd_http_get "$LOCAL_METRICS_URL/readyz" 1 >/dev/null; then return 0; fi
@@ -63,7 +64,8 @@ stall_handle() {
         file_write "$STATE_DIR/stalled" "$(printf '%s\n' "$text" 'reason-code: unready-disk')"
         log "$text"
     fi
-    # The disk is checked last: the others may serve only because shared storage has just recovered. The subshell leaves that news to the loop.
+    # The disk is checked last: the other members may serve only because shared storage has just recovered. The subshell keeps
+    # STALL_SEEN unchanged, so that stall_loop sees the recovery too.
     if [ "$(file_read "$STATE_DIR/phase")" = running ] && [ -n "$(stall_writes)" ] && stall_others_serve && (stall_continues); then
         log 'all other members serve: stopping etcd, so that its clients move to them'
         log_phase waiting
@@ -71,7 +73,7 @@ stall_handle() {
     fi
 }
 
-# stall_others_serve: whether all other members serve. This one does not, so that holds for only one member at a time.
+# stall_others_serve: whether all other members serve. The caller does not serve, so at most one member at a time succeeds.
 stall_others_serve() {
     mkdir -p "$SCRATCH_DIR"
     kube_read_statefulset && [ "$STS_REPLICAS" -ge 3 ] || return 1
@@ -79,7 +81,7 @@ stall_others_serve() {
     [ "$(etcd_serving --quick $(pod_other_ordinals "$STS_REPLICAS"))" = "$(pod_other_ordinals "$STS_REPLICAS")" ]
 }
 
-# stall_end: withdraws the report. An etcd that was stopped must now exit, so the liveness probe applies again.
+# stall_end: withdraws the report of a hung disk. An etcd that was stopped must now exit, so the liveness probe applies again.
 stall_end() {
     if [ ! -e "$STATE_DIR/stalled" ]; then return 0; fi
     rm -f "$STATE_DIR/stalled"

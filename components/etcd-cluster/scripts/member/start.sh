@@ -111,8 +111,8 @@ main() {
     done
 }
 
-# decide: walks the table until a row writes a plan. The rows are not separate functions whose status is tested, because errexit
-# would be off in them, and a failed write must abort the decision.
+# decide: walks the table in this file's header until a row writes a plan. The rows are not separate functions whose status is tested,
+# because errexit would be off in them, and a failed write must abort the decision.
 decide() {
     local attempts=0
     AGAIN=no          # set after a write that may unblock the next attempt
@@ -149,7 +149,8 @@ decide() {
             continue
         fi
         attempts=$((attempts + 1))
-        # Polling takes CPU from members that are starting, so it slows down after a while. Another cluster's members are busy.
+        # Polling takes CPU from starting members, so it slows down after a while. It is always slow while joining another cluster,
+        # whose members are serving clients.
         if [ "$attempts" -lt 60 ] && [ -z "${JOIN_EXISTING:-}" ]; then sleep 0.5; else sleep 2; fi
     done
 }

@@ -8,8 +8,8 @@
 #
 # Sets: no globals
 
-# takeover_is_due WAS_DUE: whether a volume with this stack's identity has served under an earlier stack, and not yet under this
-# one. A restart must not need the API server, so without an answer it is due only if WAS_DUE is not empty.
+# takeover_is_due WAS_DUE: whether a volume with this stack's identity has served under an earlier stack, and not yet under this one. A
+# restart must not need the API server, so without an answer it succeeds only if WAS_DUE is not empty.
 takeover_is_due() {
     if [ ! -e "$DATA_ROOT/formed" ] || ! disk_has_wal || disk_is_from_other_namespace; then return 1; fi
     if ! cluster_state_read; then
@@ -30,7 +30,7 @@ takeover_generation() {
     if [ -n "$(disk_generation)" ]; then disk_generation | sha256sum | cut -c 1-12; else echo first; fi
 }
 
-# takeover_report KIND: reports the volume's generation, and when it joined that. The time is only shown to the user.
+# takeover_report KIND: reports the volume's recovery generation, and when the volume joined it. The time is only shown to the user.
 takeover_report() {
     report_write "$1 $(file_read "$DATA_ROOT/identity" | cut -c 1-12) $(takeover_generation) $(stat -c %Y "$DATA_ROOT/life" 2>/dev/null || echo 0)"
 }
@@ -49,7 +49,7 @@ takeover_volume() {
     else
         return 1
     fi
-    # A step that the destroyed stack has left unfinished applies the log too.
+    # An unfinished `volume` or `snapshot` step of the destroyed stack stays, because it applies the Raft log too.
     if ! inherit_pending | grep -qvx log; then inherit_mark "$step" || return 1; fi
     report_write "data $(disk_expected_identity | cut -c 1-12)" && rm -f "$DATA_ROOT/formed" &&
         file_write_durable "$DATA_ROOT/identity" "$(disk_expected_identity)"

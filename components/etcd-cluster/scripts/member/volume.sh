@@ -22,8 +22,8 @@ volume_await_readable() {
     done
 }
 
-# volume_read_problem: prints the first error in listing or reading those files, or nothing. A directory that cannot be listed is
-# not assumed to be empty.
+# volume_read_problem: prints the first error in listing or reading the files in NOTES and the WAL, or nothing. A directory that cannot
+# be listed is not assumed to be empty.
 volume_read_problem() {
     local entries path="$DATA_ROOT" name
     entries=$(volume_list "$path") || {

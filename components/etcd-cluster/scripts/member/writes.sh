@@ -27,7 +27,7 @@ alarms() {
     list=$(sh "$SCRIPTS_DIR/etcdctl.sh" alarm list) && printf '%s\n' "$list" | sed 's/ *$//'
 }
 
-# is_raised: whether this script's alarm is active.
+# is_raised: whether ROLLBACK_ALARM is active.
 is_raised() {
     text_has_line "$ROLLBACK_ALARM" "$(alarms)"
 }

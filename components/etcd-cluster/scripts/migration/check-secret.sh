@@ -6,7 +6,7 @@ set -eu
 : "${SECRET_NAME:?}" "${SECRET_DIR:?}"
 TERMINATION_LOG=${TERMINATION_LOG:-/dev/termination-log}  # shown by `kubectl describe` and by Pulumi
 
-# main: fails unless all three files are there.
+# main: fails unless the Secret has a CA, a certificate and a key.
 main() {
     local key missing=''
     for key in ca.crt tls.crt tls.key; do

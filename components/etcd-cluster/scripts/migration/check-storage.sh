@@ -27,7 +27,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 CHECK_SECONDS=${CHECK_SECONDS:-300}       # seconds for the test volume, and for the API server
 FINAL_SECONDS=${FINAL_SECONDS:-30}        # seconds for a StorageClass that the same `pulumi up` creates
 
-# main: checks, and then makes way for the new StatefulSet.
+# main: checks the new storage and the databases, and then deletes the StatefulSet without its pods.
 main() {
     local why
     trap 'exit 143' TERM INT
@@ -38,7 +38,7 @@ main() {
     fi
     why=$(capacity_problem "$DESIRED_REPLICAS")
     if [ -n "$why" ]; then fail "$why. Delete keys and defragment, or raise storageSize or quotaBackendBytes"; fi
-    # A migration that is recorded must be able to go on.
+    # The dry run comes first, because a migration that is recorded must be able to continue.
     kube delete statefulset "$SET_NAME" --cascade=orphan --ignore-not-found --wait=false --dry-run=server >/dev/null ||
         fail "cannot delete the StatefulSet: $KUBE_ERROR"
     retry cluster_state_set storage-migration "$STORAGE_MIGRATION" || fail "cannot write ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"

@@ -2,9 +2,10 @@
 # shellcheck disable=SC2034 # other modules read these globals
 # Finds a member whose node is gone, and the reasons not to replace it.
 #
-# A pod is lost if its PVC is bound, and it is unschedulable or on a dead node. There, Kubernetes sets the condition Ready to False
-# and leaves ContainersReady as the kubelet last reported it. A pod that was not Ready before shows it later: the taint manager evicts
-# it, and no kubelet finishes that. A pod that crashes, is fenced, or lacks its image or its mount has none of these signs.
+# A pod is lost if its PVC is bound, and it is unschedulable or on a dead node. On a dead node, Kubernetes sets the pod's condition
+# Ready to False and leaves ContainersReady as the kubelet last reported it. A pod that was already unready is recognized later: the
+# taint manager evicts it, and no kubelet completes the deletion. A pod that crashes, is fenced, or lacks its image or its mount has
+# none of these signs.
 #
 # Sets: CLAIM_GOING CLAIM_UID EVIDENCE LOST LOST_POD_UID OBJECTION STATE
 
@@ -31,7 +32,7 @@ lost_read() {
         }' "$SCRATCH_DIR/rows" >"$STATE_DIR/claims"
 }
 
-# lost_time_ago SECONDS: prints that time as Kubernetes does. The delay itself never depends on this clock.
+# lost_time_ago SECONDS: prints the time SECONDS ago in Kubernetes' format. The delay before a replacement never uses this clock.
 lost_time_ago() {
     date -u -d "@$(($(date -u +%s) - $1))" +%Y-%m-%dT%H:%M:%SZ
 }
@@ -58,20 +59,20 @@ lost_choose() {
     } | sha256sum | cut -c 1-16)
 }
 
-# lost_serving_claim ORDINAL: prints the UID of that member's PVC, if its pod is Ready and the PVC stays.
+# lost_serving_claim ORDINAL: prints the UID of that member's PVC, if its pod is Ready and the PVC is not being deleted.
 lost_serving_claim() {
     awk -v ordinal="$1" '$1 == ordinal && $2 == "ready" && $5 == "no" { print $4 }' "$STATE_DIR/claims"
 }
 
-# lost_is_replaceable: whether LOST may lose its volume now; fails with OBJECTION, which is a code and a sentence.
-# It may be a learner, or no member at all.
+# lost_is_replaceable: whether the volume of LOST may be deleted now; fails with OBJECTION, which is a code and a sentence. LOST may be
+# a learner, or missing from the member list.
 lost_is_replaceable() {
     OBJECTION=$(lost_operation)
     OBJECTION=${OBJECTION:-$(lost_member_problem)}
     [ -z "$OBJECTION" ]
 }
 
-# lost_operation: prints the objection if anything else is changing the cluster.
+# lost_operation: prints a value for OBJECTION if the cluster is too small, or another operation is changing it.
 lost_operation() {
     if [ "$STS_REPLICAS" -lt 3 ]; then
         echo 'too-few the cluster has fewer than three members'
@@ -90,7 +91,7 @@ lost_operation() {
     fi
 }
 
-# lost_member_problem: prints the objection unless all other members serve, and none of them reaches the lost one.
+# lost_member_problem: prints a value for OBJECTION unless all other members serve, and none of them reaches LOST.
 lost_member_problem() {
     local others problems
     others=$(pods_ready "$LOST")
@@ -112,7 +113,7 @@ lost_member_problem() {
     fi
 }
 
-# lost_is_cut_off ORDINALS: whether each of these members reports a connection to some peer, but none to the lost one.
+# lost_is_cut_off ORDINALS: whether each of these members reports a connection to some peer, but none to LOST.
 lost_is_cut_off() {
     local i id
     id=$(membership_own_members | awk -v lost="$LOST" '$1 == lost { print $2 }')

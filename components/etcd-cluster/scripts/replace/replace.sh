@@ -2,11 +2,11 @@
 # The CronJob that gives a member a new volume once its node has been gone for DELAY_SECONDS. The new pod joins by itself.
 #
 #   no member is lost                   report one that is down for another reason, and exit
-#   lost.sh has an objection            report it; the delay starts again
-#   the delay has not passed            count
+#   lost.sh forbids the replacement     report why; the delay starts again
+#   the delay has not passed            record how long the member has been lost
 #   otherwise                           take the lock, check again, record the intent, delete the PVC and then the pod
 #
-# A run watches until the next one replaces it. Only time that a run has watched counts, on its own monotonic clock.
+# Each run polls until the next run replaces it. The delay counts only time that a run has observed, on its own monotonic clock.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -31,7 +31,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 : "${DELAY_SECONDS:?}"
 POLL_SECONDS=${POLL_SECONDS:-10}
 
-# main: polls while a member is lost. The Job's deadline bounds that.
+# main: polls while a member is lost, until the Job's deadline at most.
 main() {
     trap 'exit 0' TERM INT
     COUNTED=''
@@ -41,7 +41,7 @@ main() {
     done
 }
 
-# poll: takes one step. Fails if no member is lost.
+# poll: applies the table in this file's header once. Fails if no member is lost.
 poll() {
     if ! observe; then
         COUNTED=''
@@ -74,7 +74,7 @@ observe() {
     if [ "$phase" != begun ] || ! text_is_number "$UNFINISHED"; then UNFINISHED='' DELETED=''; fi
 }
 
-# conclude: ends the replacement that has begun, once that member serves or is no longer desired.
+# conclude: records the end of the unfinished replacement, once its member serves or is no longer desired.
 conclude() {
     local claim
     if [ -z "$UNFINISHED" ]; then return 0; fi
@@ -87,8 +87,8 @@ conclude() {
     fi
 }
 
-# has_waited: adds the time since the last poll to the recorded one, and succeeds if that has reached the delay. A run counts on from
-# what it found at first, so two runs at once do not count double.
+# has_waited: updates the recorded time for which LOST has been lost, and succeeds if it has reached the delay. A run reads the record
+# only once and then adds its own time, so two concurrent runs do not count double.
 has_waited() {
     local phase ordinal evidence seconds
     if [ "$COUNTED" != "$EVIDENCE" ]; then
@@ -102,8 +102,8 @@ has_waited() {
     [ "$seconds" -ge "$DELAY_SECONDS" ]
 }
 
-# replace: checks everything again, and deletes. A pod on a dead node would never finish stopping, but one that has come back gets
-# its grace period. Fails with KUBE_ERROR.
+# replace: repeats all checks, and deletes the PVC and the pod of LOST. A pod on a dead node would never finish stopping, so it gets no
+# grace period, unlike a pod that has come back. Fails with KUBE_ERROR.
 replace() {
     local decided="$EVIDENCE $CLAIM_GOING"
     observe || return 1
@@ -116,7 +116,7 @@ replace() {
         disruption_delete "pods/$SET_NAME-$LOST" "$LOST_POD_UID" "$(if [ "$STATE" = lost ]; then echo 0; fi)"
 }
 
-# report_other: reports a member that is down but not lost. Succeeds if it must look again first, because a pod that is being
+# report_other: reports a member that is down but not lost. Succeeds if another poll must come first, because a pod that is being
 # recreated is missing for a moment.
 report_other() {
     if ! lost_choose_other; then
@@ -137,7 +137,7 @@ report_objection() {
     report Warning MemberReplacementBlocked "$SET_NAME-$LOST is not replaced: ${OBJECTION#* }"
 }
 
-# report TYPE REASON TEXT: logs the text and writes it as an event about the StatefulSet, unless it was the last one.
+# report TYPE REASON TEXT: logs TEXT and writes it as an event about the StatefulSet, unless the last report had the same text.
 report() {
     if [ "$3" != "${REPORTED:-}" ]; then
         log "$3"

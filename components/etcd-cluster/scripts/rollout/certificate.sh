@@ -5,7 +5,7 @@
 # Sets: no globals
 
 # certificate_is_mounted: whether the TLS files for etcdctl are present. The kubelet refreshes the mount every minute or two, and
-# whenever a container of the pod exits. watch.sh exits for that purpose when the certified file appears.
+# whenever a container of the pod exits. watch.sh exits for that purpose when the file `certified` appears.
 certificate_is_mounted() {
     if [ -z "${CERTIFICATES:-}" ]; then return 0; fi
     [ -s "$TLS_DIR/tls.crt" ] && [ -s "$TLS_DIR/ca.crt" ] && [ -s "$TLS_DIR/tls.key" ]

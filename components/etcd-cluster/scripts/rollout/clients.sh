@@ -99,7 +99,8 @@ clients_set_role() {
     fi
 }
 
-# clients_sync_permissions NAME: grants before it revokes, so that access which stays is never interrupted.
+# clients_sync_permissions NAME: gives the user's role the declared permissions. It grants before it revokes, so that a permission that
+# stays is never interrupted.
 clients_sync_permissions() {
     local permission key end
     etcd_ctl "$VOTER" role get "client:$1" -w json >"$SCRATCH_DIR/role" || return 1

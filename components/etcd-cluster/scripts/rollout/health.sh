@@ -53,8 +53,8 @@ health_problems() {
     version_v2_blockers $(pods_outdated)
 }
 
-# health_peer_url_is_due ORDINAL URL: whether this restarted member must change that URL before the rollout continues. It changes
-# the scheme at once, but the host only after the lower ordinals, which restart last.
+# health_peer_url_is_due ORDINAL URL: whether this restarted member must change its peer URL, now URL, before the rollout continues. A
+# member changes the scheme at once, but the host only after the lower ordinals, which restart last.
 health_peer_url_is_due() {
     [ "${2%%:*}" != "$SCHEME" ] || { [ "$2" != "$(pod_peer_url "$1")" ] && [ -z "$(pods_outdated)" ]; }
 }

@@ -6,7 +6,7 @@
 
 PVC_METADATA=${PVC_METADATA:-}
 
-# metadata_apply: applies them server-side, which also removes those that an earlier rollout applied.
+# metadata_apply: applies PVC_METADATA server-side, which also removes the labels and annotations of an earlier rollout.
 metadata_apply() {
     local i
     if [ -z "$PVC_METADATA$(cluster_state_get pvc-metadata)" ]; then return 0; fi

@@ -122,7 +122,7 @@ step() {
             log_status "the client users are up to date, and no member needs a restart"
             return 0
         fi
-        # Read the new record. A failed read leaves an empty state, which would hide a pending recovery.
+        # clients_reconcile has changed the cluster state. A failed read leaves an empty state, which would hide a pending recovery.
         cluster_state_read || return 1
     fi
     abort_if_vetoed
@@ -167,7 +167,8 @@ restart_next() {
         finish
         return
     fi
-    # Outside the lock, because the repair of such a PVC needs it. A storage migration restarts that member first.
+    # disruption_others_stay runs outside the lock, because the repair of a deleted PVC needs the lock. A storage migration restarts the
+    # member with the deleted PVC first.
     if { [ -n "$STORAGE_MIGRATION" ] || disruption_others_stay "$ordinal"; } && restart_under_lock restart_member "$ordinal"; then
         log_status "restarting $SET_NAME-$ordinal${outdated:+ with a new volume}"
     else
@@ -176,7 +177,7 @@ restart_next() {
     return 1
 }
 
-# restart_member ORDINAL: stops that member, and in a storage migration gives up its volume.
+# restart_member ORDINAL: stops that member, and in a storage migration deletes its PVC first.
 restart_member() {
     volumes_release "$1" && restart_evict "$1"
 }
@@ -186,7 +187,7 @@ members_are_unchanged() {
     [ "$(cluster_state_get rolled-out)" = "$MEMBERS_TRIGGER" ] && [ -z "$(pods_outdated)" ]
 }
 
-# finish: the steps after the last restart. Auth is turned off only now, because an outdated member would turn it on again.
+# finish: runs the steps after the last restart. Auth is turned off only now, because an outdated member would turn it on again.
 finish() {
     if ! clients_reconcile; then
         log_status "waiting: all members run revision $REVISION, but the client users could not be updated: $CTL_ERROR"
@@ -208,7 +209,7 @@ finish() {
     log_status "all $STS_REPLICAS members run revision $REVISION"
 }
 
-# resume_writes: disarms the alarm of a rollback that was abandoned. etcdctl can only disarm all alarms, so it must be the only one.
+# resume_writes: disarms the alarm of an abandoned rollback. etcdctl can only disarm all alarms, so no other may be active.
 resume_writes() {
     etcd_ctl "$VOTER" alarm list >"$SCRATCH_DIR/alarms" || return 1
     if [ "$(sed 's/ *$//' "$SCRATCH_DIR/alarms")" != "$ROLLBACK_ALARM" ]; then return 0; fi

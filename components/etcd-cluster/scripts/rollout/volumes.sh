@@ -28,8 +28,8 @@ volumes_read() {
         $0 != desired || is_small { print ordinal, volume, deleted, uid }' "$SCRATCH_DIR/pvcs" >"$STATE_DIR/outdated-pvcs"
 }
 
-# volumes_outdated: prints the desired ordinals whose PVC is outdated. A deleted PVC is lost at its pod's next stop, so while there
-# is one, no other is offered.
+# volumes_outdated: prints the desired ordinals whose PVC is outdated. A deleted PVC is lost at its pod's next stop, so while any PVC is
+# being deleted, only those ordinals are printed.
 volumes_outdated() {
     awk -v count="$STS_REPLICAS" '$1 < count { ordinals[$3] = ordinals[$3] $1 "\n" }
         END { printf "%s", (ordinals["yes"] != "" ? ordinals["yes"] : ordinals["no"]) }' "$STATE_DIR/outdated-pvcs"
@@ -56,7 +56,7 @@ volumes_delete() {
     disruption_delete "persistentvolumeclaims/datadir-$SET_NAME-$1" "$(awk -v ordinal="$1" '$1 == ordinal { print $4 }' "$STATE_DIR/outdated-pvcs")"
 }
 
-# volumes_refuse_repeat ORDINAL VOLUME: aborts if this member's new volume is outdated too, because so would every further one be.
+# volumes_refuse_repeat ORDINAL VOLUME: aborts if this member's new volume is outdated too, as every further volume would be.
 volumes_refuse_repeat() {
     local ordinal="$1"
     file_first_line "$STATE_DIR/released-$ordinal"
@@ -66,8 +66,8 @@ volumes_refuse_repeat() {
     file_write "$STATE_DIR/released-$ordinal" "$2"
 }
 
-# volumes_retain VOLUME: keeps that PersistentVolume from being deleted with its PVC. It is recorded first, so that it is never
-# left behind.
+# volumes_retain VOLUME: keeps that PersistentVolume from being deleted with its PVC. The volume is recorded in retained-volumes first,
+# so that volumes_finish restores its policy even after an interruption.
 volumes_retain() {
     local retained
     kube get persistentvolume "$1" --ignore-not-found -o 'jsonpath={.spec.persistentVolumeReclaimPolicy}' >"$SCRATCH_DIR/reclaim-policy" || return 1

@@ -1,5 +1,5 @@
 #!/bin/sh
-# What the rollout waits for before it restarts a member: volume expansion and a requested recovery.
+# The rollout's waits before it restarts a member: for volume expansion, and for a requested recovery.
 #
 # Sets: no globals
 
@@ -23,7 +23,7 @@ wait_for_volumes() {
     return 1
 }
 
-# wait_abort_if_stalled: aborts if no driver works on the expansion. A driver that does sets a condition on the PVC.
+# wait_abort_if_stalled: aborts if no storage driver works on the expansion. A working driver sets a condition on the PVC.
 wait_abort_if_stalled() {
     local claim
     claim=$(printf '%s' "$EXPANSION_STATUS" | sed -n 's/^the volume of \([^ ]*\) is being expanded.*/\1/p')

@@ -22,7 +22,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 
 LONGEST=${LONGEST:-1200}                  # maximum run time in seconds: the pod cannot finish while this container runs
 ROLLOUT_DIR=$STATE_DIR
-env_use_state_dir "$STATE_DIR/watch"      # separate PID namespaces, so file names with $$ could collide
+env_use_state_dir "$STATE_DIR/watch"      # the containers have separate PID namespaces, so $$ is not unique
 
 # main: checks the image pull every few seconds until rollout.sh runs.
 main() {

@@ -1,6 +1,6 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# Resolves the backup that a restore requests, from paths alone, as archiver/catalogue/choice.ts does.
+# Resolves the backup that a restore requests, from paths alone.
 #
 # A backup's files are in NAME/CLUSTER_ID/. Every recovery changes the cluster ID, and several clusters may share a name, so a time
 # identifies a backup only within one ID.
@@ -49,7 +49,7 @@ choice_resolve() {
         WHY="no verified backup of $SET_NAME was taken at or before $selector; the oldest is $(printf '%s\n' "$own" | sort -k 2,2 | choice_backup_names | head -n 1)"
         return 1
     fi
-    # Also counts clusters without a backup of that time, because one of them may be the cluster that is meant.
+    # Clusters without a backup of that time count too, because the user may mean one of them.
     clusters=$(printf '%s\n' "$own" | awk '{ split($3, part, "/") } !seen[part[2]]++ { print part[2] }')
     if [ "$cluster" = none ] && [ "$(printf '%s\n' "$clusters" | wc -l)" -eq 1 ]; then cluster=$clusters; fi
     own=$(printf '%s\n' "$candidates" | awk -v id="$cluster" '{ split($3, part, "/") } part[2] == id ""')

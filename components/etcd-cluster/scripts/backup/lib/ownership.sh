@@ -10,8 +10,8 @@ ownership_is_needed() {
         [ -z "$(find "$DESTINATION" -mindepth 1 -maxdepth 1 ! -name lost+found)" ]
 }
 
-# ownership_request: resumes that Job, and succeeds if the volume soon becomes writable. Otherwise this pod must exit first: the
-# volume may attach to only one node, and the kubelet does not change a local volume that is in use. The Job then retries until it
+# ownership_request: resumes the Job VOLUME_JOB, and succeeds if the volume soon becomes writable. Otherwise this pod must exit first:
+# the volume may attach to only one node, and the kubelet does not change a local volume that is in use. The Job then retries until it
 # has the volume to itself.
 ownership_request() {
     local seconds

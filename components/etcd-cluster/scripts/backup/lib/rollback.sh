@@ -12,12 +12,12 @@
 
 WRITES_STOPPED=no                         # whether the alarm must be disarmed if this pod exits
 
-# rollback_inherit_alarm: takes over the alarm of an earlier pod that was killed, so that a failure of this one disarms it.
+# rollback_inherit_alarm: takes over the alarm of an earlier pod that was killed, so that this pod disarms it if it fails.
 rollback_inherit_alarm() {
     if rollback_writes are-stopped; then WRITES_STOPPED=yes; fi
 }
 
-# rollback_prepare: runs steps 1 and 2; fails with WHY.
+# rollback_prepare: stops client writes and takes the safety backup; fails with WHY.
 rollback_prepare() {
     rollback_check_members && rollback_check_safety_job || return 1
     log_status 'waiting: stopping client writes'
@@ -36,7 +36,7 @@ rollback_prepare() {
     cluster_state_read && [ "$(cluster_state_get recover-from)" = "$RECOVERY" ]
 }
 
-# rollback_check_members: whether all pods run the current scripts. Older ones would ignore step 3.
+# rollback_check_members: whether all pods run the current scripts. Older scripts would ignore rollback_claim.
 rollback_check_members() {
     WHY='some members have not been restarted for an earlier change. Finish it with pulumi up, and then roll back. If you have set recoverFrom and recoverSnapshot, unset them first'
     if ! pods_read; then
@@ -69,7 +69,7 @@ rollback_writes() {
     target_exec /dev/null sh /scripts/member/writes.sh "$1"
 }
 
-# rollback_take_safety_backup: runs the suspended Job as the gate of a change would.
+# rollback_take_safety_backup: runs the suspended Job SAFETY_JOB through gate.sh; fails with WHY.
 rollback_take_safety_backup() {
     if step_run_bounded 3700 env STATE_DIR="$STATE_DIR" TERMINATION_LOG="$SCRATCH_DIR/safety-backup" ROLLBACK=yes BACKUP_JOB="$SAFETY_JOB" \
         RESULTS_NAME="$SAFETY_RESULTS" BEFORE_CHANGE=require DESIRED_REPLICAS=0 DESIRED_IMAGE=any sh "$SCRIPTS_DIR/backup/gate.sh"; then
@@ -88,7 +88,8 @@ rollback_source() {
     esac
 }
 
-# rollback_claim: step 3. A call that timed out may have been applied, so client writes stay stopped from here on.
+# rollback_claim: records the rollback as begun, which stops the members. A call that timed out may have been applied, so client writes
+# stay stopped from here on.
 rollback_claim() {
     local try
     WRITES_STOPPED=no
@@ -101,7 +102,7 @@ rollback_claim() {
     return 1
 }
 
-# rollback_resume_writes: undoes steps 1 and 2, when this pod exits before step 3.
+# rollback_resume_writes: stops the safety backup and resumes client writes, when this pod exits before rollback_claim.
 rollback_resume_writes() {
     if [ "$WRITES_STOPPED" = no ]; then return 0; fi
     kube patch job "${SAFETY_JOB:-}" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":true}}' >/dev/null || true

@@ -4,7 +4,7 @@
 #
 # Sets: RESTORED_PID SCRATCH_ERROR
 
-START_SECONDS=${START_SECONDS:-300}       # timeout for it to answer
+START_SECONDS=${START_SECONDS:-300}       # timeout for the temporary etcd to answer
 RESTORED_URL=http://$LOCAL_ADDRESS:$CLIENT_PORT
 
 # scratch_start: restores and starts a single-member cluster; fails with SCRATCH_ERROR. The revision is not bumped, because it is

@@ -5,7 +5,7 @@
 # Sets: CTL_ERROR SOURCE STALLED
 
 QUORUM_SECONDS=${QUORUM_SECONDS:-60}      # seconds to wait for a quorum and a follower
-LATE_SECONDS=${LATE_SECONDS:-0}           # the same for a scheduled backup, whose members may be switched off
+LATE_SECONDS=${LATE_SECONDS:-0}           # seconds that a scheduled backup waits for a quorum, because the members may be switched off
 SAVE_SECONDS=${SAVE_SECONDS:-900}         # timeout for the whole snapshot
 STALL_SECONDS=${STALL_SECONDS:-60}        # timeout without progress
 
@@ -40,8 +40,8 @@ source_await() {
     if [ "$reported" = yes ]; then : >"$TERMINATION_LOG"; fi
 }
 
-# source_may_wait: whether nobody waits for this backup, or for its volume. The CronJob names its own Jobs after the minute. A restore
-# may need backup.volume on another node, unless the StatefulSet is scaled to 0.
+# source_may_wait: whether this backup is scheduled, so that no user waits for it, and blocks no volume. Only the CronJob's Jobs end in
+# eight digits. A restore may need backup.volume on another node, unless the StatefulSet is scaled to 0.
 source_may_wait() {
     printf '%s\n' "${JOB_NAME:-}" | grep -Eq -e '-backup-[0-9]{8}$' || return 1
     [ -z "${HOLDS_VOLUME:-}" ] || { kube_read_statefulset && [ "$STS_REPLICAS" = 0 ]; }

@@ -1,7 +1,7 @@
 #!/bin/sh
 # shellcheck disable=SC2119 # store_list's arguments are optional
-# Uploads to a store that may be full. Retention normally follows a new verified backup, for which a full store has no space. So
-# it runs early, once the newest backup there has been read back intact.
+# Uploads to a store that may be full. Retention normally follows a new verified backup, for which a full store has no space. So here
+# retention runs early, once the store's newest backup has been read back intact.
 #
 # Sets: WHY
 
@@ -17,18 +17,18 @@ space_put() {
         if ! store_is_full; then return 1; fi
         WHY="backup.keep needs up to $(space_needed_mb) MB, beside other files and the directories of earlier cluster IDs"
     fi
-    # A part of a manifest must not stay, and the snapshot would take the space of the next attempt.
+    # A partial manifest must not stay, and the snapshot would take the space of the next attempt.
     store_delete "$2" || true
     store_delete "$(step_backup_file)" || true
     space_fail "$WHY"
 }
 
-# space_fail TEXT: fails the step.
+# space_fail TEXT: fails the step because the store is full.
 space_fail() {
     step_fail full "the store $DESTINATION is full, and a backup takes $(($(facts_get stored) / 1000000 + 1)) MB. $1. Enlarge the store, or see docs/backups.md, 'The store is full'"
 }
 
-# space_needed_mb: prints the size of all backups that may be kept, and of the next one. The newest counts for every period.
+# space_needed_mb: prints the size of all backups that may be kept, plus the next backup. The newest counts for every period.
 space_needed_mb() {
     local each count=2
     for each in "${KEEP_LAST:-6}" "${KEEP_HOURLY:-24}" "${KEEP_DAILY:-7}" "${KEEP_WEEKLY:-4}"; do

@@ -55,7 +55,7 @@ step_fail() {
     exit 1
 }
 
-# step_report_exit FACT: tells place.sh why this container exits without having recorded FACT.
+# step_report_exit FACT: records for place.sh why this container exits without having recorded FACT.
 step_report_exit() {
     local text
     if [ -n "$(facts_get "$1")$(facts_get ended)" ]; then return 0; fi

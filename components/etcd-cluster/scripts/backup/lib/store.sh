@@ -143,7 +143,7 @@ store_directory() {
     printf '%s/%s/%s' "${DESTINATION%/}" "$SET_NAME" "$(facts_get cluster)"
 }
 
-# store_put FILE NAME: uploads a file to that directory; never overwrites.
+# store_put FILE NAME: uploads a file to this cluster's directory; never overwrites.
 store_put() {
     store_rclone "$STORE_SECONDS" copyto --immutable --no-traverse "$1" "$(store_directory)/$2" && store_flush "$2"
 }
@@ -180,7 +180,8 @@ store_list_all() {
     store_rclone 300 lsf --recursive --files-only --include '/*/*/*.{db*,json}' "${DESTINATION%/}/"
 }
 
-# store_list_by_name: the same for clusters named like this one. Other directories on a volume may be unreadable.
+# store_list_by_name: prints the paths of the snapshots and manifests of the clusters with this cluster's name. Unlike store_list_all,
+# it works if other directories on a volume are unreadable.
 store_list_by_name() {
     store_rclone 300 lsf --recursive --files-only --include '/*/*.{db*,json}' "${DESTINATION%/}/$SET_NAME" >"$WORK_DIR/ours" || return 1
     sed "s/^/$SET_NAME\//" "$WORK_DIR/ours"

@@ -44,7 +44,7 @@ target_describe() {
 }
 
 # target_send: copies the data directory, and compares checksums, because a stream through the API server can end early without an
-# error. Only then can the member see it. Fails with KUBE_ERROR.
+# error. The member sees the directory only after the checksums match. Fails with KUBE_ERROR.
 target_send() {
     local summing sent=yes
     snapshot_checksums "$WORK_DIR/proof" >"$SCRATCH_DIR/here" &

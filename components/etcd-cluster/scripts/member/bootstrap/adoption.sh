@@ -19,8 +19,8 @@ adoption_name_conflicts() {
     done
 }
 
-# adoption_learner_flag: prints --learner, unless the adopted cluster still has etcd 3.3 members. Those do not support learners,
-# and would disagree with the others about who may vote.
+# adoption_learner_flag: prints --learner, unless the adopted cluster still has etcd 3.3 members. etcd 3.3 does not support learners,
+# and would disagree with the other members about who may vote.
 adoption_learner_flag() {
     if [ -z "${ADOPT:-}" ] || ! etcd_http_get "$VOTER/version" | grep -q '"etcdcluster":"3[.][0-3][.]'; then echo --learner; fi
 }
@@ -37,8 +37,8 @@ adoption_await_compatible_version() {
     done
 }
 
-# adoption_is_compatible URL: whether that member's cluster runs this etcd's minor version or the previous one; if not, it sets
-# the status. Older members crash permanently on what this version writes. Also succeeds without an adoption or an answer.
+# adoption_is_compatible URL: whether the cluster at URL runs this etcd's minor version or the previous one; if not, it sets the status.
+# Older members crash permanently on entries that this version writes. Also succeeds without an adoption or an answer.
 adoption_is_compatible() {
     local own theirs
     if ! adoption_in_progress; then return 0; fi
@@ -52,8 +52,8 @@ adoption_is_compatible() {
     return 1
 }
 
-# adoption_keeps_promotions: fails with a status if a member in JOIN_EXISTING runs etcd 3.5.0 to 3.5.19. Those do not record the
-# promotion of a learner in their database, which the new members would copy.
+# adoption_keeps_promotions: fails with a status if a member in JOIN_EXISTING runs etcd 3.5.0 to 3.5.19. These versions do not record
+# the promotion of a learner in their database, which the new members would copy.
 adoption_keeps_promotions() {
     local url version
     for url in ${JOIN_EXISTING:-}; do
@@ -75,7 +75,8 @@ adoption_publish_old_members() {
     cluster_state_set_if_changed old-members "$(adoption_count_old_members)"
 }
 
-# adoption_announce_join: records the old members before a new one starts. Nothing else shows Pulumi yet that it may hold a vote.
+# adoption_announce_join: records the number of old members before a new member starts. Without that record, Pulumi cannot know that one
+# of this stack's pods may be a voter of the joined cluster.
 adoption_announce_join() {
     if [ -z "${JOIN_EXISTING:-}" ] || cluster_state_set old-members "$(adoption_count_old_members)"; then return 0; fi
     log_reason wait-api "WAITING to join: ConfigMap $CLUSTER_STATE_NAME cannot be written: $KUBE_ERROR"

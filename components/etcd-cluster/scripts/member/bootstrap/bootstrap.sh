@@ -47,8 +47,8 @@ bootstrap_step() {
     esac
 }
 
-# bootstrap_no_restore_running: fails while a volume may still be restoring a snapshot whose request was withdrawn; that pod must
-# finish or cancel first. If the claim names this ordinal, its volume was replaced since, so the claim is cleared.
+# bootstrap_no_restore_running: fails while a volume may still be restoring a snapshot whose request was withdrawn; that pod must finish
+# or cancel first. If `recovery-begun` names this ordinal, its volume was replaced since, so the key is removed.
 bootstrap_no_restore_running() {
     local begun
     begun=$(cluster_state_get recovery-begun)
@@ -58,7 +58,7 @@ bootstrap_no_restore_running() {
     return 1
 }
 
-# bootstrap_when_all_empty SIZE NONCE: succeeds, with a plan, once all other volumes are reported empty too.
+# bootstrap_when_all_empty SIZE NONCE: plans the bootstrap and succeeds once every ordinal has reported an empty volume.
 bootstrap_when_all_empty() {
     local missing
     if [ "$ORDINAL" -ge "$1" ]; then
@@ -89,9 +89,9 @@ bootstrap_when_all_empty() {
     bootstrap_plan "$1"
 }
 
-# bootstrap_init_cluster_state [empty]: the first pod writes the initial keys in one patch: the bootstrap size, which later
-# changes in Pulumi do not affect; the random number for bootstrap_token; and with `empty`, this volume's report. A request to
-# recover from a member's data that already exists is a leftover in the stack, so it is recorded as refused.
+# bootstrap_init_cluster_state [empty]: writes the initial keys of the cluster state in one patch: the bootstrap size, which later
+# changes in Pulumi do not affect; the random number for bootstrap_token; and with `empty`, this volume's report. An existing request to
+# recover from a member's data is left over from an earlier cluster, so it is recorded as refused.
 bootstrap_init_cluster_state() {
     local size request data
     size=$(cluster_state_get size-at-formation)

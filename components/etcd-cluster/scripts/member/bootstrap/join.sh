@@ -66,19 +66,19 @@ join_volume_is_expanded() {
     fi
 }
 
-# join_is_late_for_bootstrap LINE: whether that is this pod's unused bootstrap entry: the other members just started sooner.
+# join_is_late_for_bootstrap LINE: whether LINE is this pod's unused bootstrap entry, because the other members started sooner.
 join_is_late_for_bootstrap() {
     [ "$(membership_get id "$1")" = "$(bootstrap_member_id)" ] && join_never_served "$1" && join_was_reported_empty
 }
 
-# join_never_served LINE: whether no etcd has announced itself under that entry. A bootstrap entry has a name from the beginning,
-# so it looks started; only the member itself publishes client URLs.
+# join_never_served LINE: whether no etcd has announced itself under this entry of the member list. A bootstrap entry has a name from
+# the beginning, so it looks started; only the member itself publishes client URLs.
 join_never_served() {
     [ -z "$(membership_get client-urls "$1")" ]
 }
 
-# join_was_reported_empty: whether this same volume is still reported empty. The report changes before etcd first starts, so etcd
-# never ran on it.
+# join_was_reported_empty: whether the cluster state still reports this volume, by its nonce, as empty. The report changes before etcd
+# first starts, so etcd never ran on the volume.
 join_was_reported_empty() {
     [ "$(cluster_state_get "member-$ORDINAL")" = "empty $(disk_nonce)" ]
 }
@@ -90,8 +90,8 @@ join_plan_late_start() {
     plan_write existing "$(membership_initial_cluster)"
 }
 
-# join_never_launched LINE: whether this volume added that entry and etcd never ran with it. An unknown entry may have
-# acknowledged writes on a lost volume, and a started one on the volume that this one was copied from.
+# join_never_launched LINE: whether this volume added the member in LINE, and etcd never ran as that member. An entry that the volume
+# does not know may have acknowledged writes on a lost volume. A started entry may have done so on the original of a copied volume.
 join_never_launched() {
     [ "$(file_read "$DATA_ROOT/unlaunched")" = "$(membership_get id "$1")" ] && [ "$(membership_get state "$1")" = unstarted ]
 }
@@ -130,7 +130,7 @@ join_add_learner() {
     join_plan "$(membership_get id "$mine")"
 }
 
-# join_plan ID: plans a start as that new member. It rereads the recovery generation, which the leader may have corrected.
+# join_plan ID: plans a start as the new member ID. It rereads the recovery generation, which the leader may have corrected.
 join_plan() {
     log_reason starting "joining the cluster as member $1"
     file_write "$DATA_ROOT/unlaunched" "$1" && cluster_state_read && file_write_durable "$DATA_ROOT/life" "$(generation_current)" &&

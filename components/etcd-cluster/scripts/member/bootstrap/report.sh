@@ -8,7 +8,7 @@
 #   data IDENTITY        it holds data of this cluster, which has no leader yet
 #   foreign IDENTITY     it holds data of another cluster
 #
-# takeover.sh adds two words to the last two.
+# takeover.sh appends GENERATION TIME to the `data` and `foreign` reports of a destroyed stack's volumes.
 #
 # Sets: AGAIN
 

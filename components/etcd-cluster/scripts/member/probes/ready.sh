@@ -16,8 +16,8 @@ answers() {
     timeout "$1" wget -q -O /dev/null "$LOCAL_METRICS_URL/$2" 2>/dev/null
 }
 
-# has_corrupt_alarm, has_full_alarm: whether etcd has raised that alarm. They need no login. busybox wget hides the body of an
-# error response, so each also makes a request that the alarm does not affect.
+# has_corrupt_alarm, has_full_alarm: whether etcd has raised alarm CORRUPT, or alarm NOSPACE. They need no login. busybox wget hides the
+# body of an error response, so each also sends a request that the alarm does not affect.
 has_corrupt_alarm() {
     answers 1 livez && ! answers 1 readyz/data_corruption
 }
@@ -36,7 +36,7 @@ warnings() {
     fi
 }
 
-# current_status: prints the status, unless it still says that the member is up.
+# current_status: prints the pod's status, unless its code is `starting`, which a member keeps after it has come up.
 current_status() {
     grep -qsx 'reason-code: starting' "$STATE_DIR/status" || file_read "$STATE_DIR/status"
 }

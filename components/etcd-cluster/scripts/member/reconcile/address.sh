@@ -62,7 +62,7 @@ address_update_peer_url() {
     if [ -z "$mine" ]; then return 1; fi
     url=$(membership_get peer-urls "$mine")
     if [ "$url" != "$(pod_peer_url "$ORDINAL")" ]; then
-        # Succeed, because this can take long during an adoption.
+        # This wait can be long during an adoption, so it must not keep the reconcile loop in its fast rounds.
         if [ "$VOTER" = "$LOCAL_CLIENT_URL" ] && address_lower_ordinal_is_outdated; then return 0; fi
         if membership_has_unstarted; then return 1; fi
         log "changing the peer URL of member $SERVER_ID from $url to $(pod_peer_url "$ORDINAL")"

@@ -13,7 +13,7 @@ auth_verify() {
         log_reason unready-password-unusable "NOT READY: $(password_problem)"
         return 1
     fi
-    # If someone has changed the password in etcd, only this key changes.
+    # When the password was changed in etcd itself, the fix changes only the Secret's `previous` key, so that key is hashed too.
     if [ -e "$previous" ]; then secret="$secret $(sha256sum <"$previous")"; fi
     file_first_line "$STATE_DIR/auth-verified"
     if [ "$LINE" = "$secret" ] || [ "$LINE $AUTH" = 'open off' ]; then return 0; fi
@@ -78,12 +78,12 @@ auth_may_inherit() {
     [ -z "$(cluster_state_get rolled-out)" ] && [ -n "$(cluster_state_get version)" ]
 }
 
-# auth_inherit: restarts etcd to set the root password, if the user has confirmed such a volume.
+# auth_inherit: restarts etcd to set the root password, if auth_may_inherit holds and confirmKeptVolumes names this PVC.
 auth_inherit() {
     auth_may_inherit && kept_is_confirmed && inherit_restart_for_reset
 }
 
-# auth_kept_volumes_hint: prints, after a space, how to confirm it.
+# auth_kept_volumes_hint: prints, after a space, the command that confirms a destroyed stack's volumes, if auth_may_inherit holds.
 auth_kept_volumes_hint() {
     local keep
     if auth_may_inherit && keep=$(kept_command); then printf ' If the volumes are those of a destroyed stack, run "%s" instead.' "$keep"; fi

@@ -7,7 +7,7 @@
 #
 # Sets: no globals
 
-# downgrade_reconcile: one step. While an older minor is desired, the rollout waits for what this publishes.
+# downgrade_reconcile: starts, tracks or cancels a downgrade, and publishes its progress, for which the rollout waits.
 downgrade_reconcile() {
     local desired server cluster
     desired=$(cluster_state_get etcd-minor)
@@ -19,7 +19,7 @@ downgrade_reconcile() {
         if [ "$IS_LEADER" = 1 ] && [ "$cluster" != "$desired" ]; then downgrade_enable "$desired"; fi
         cluster_state_set_if_changed "storage-$ORDINAL" "$(downgrade_reported_minor storage)"
     else
-        # Not left to the leader, which may run an older minor whose etcdctl lacks this command.
+        # Every member of the desired minor may cancel, because the leader may run an older minor whose etcdctl lacks the command.
         if [ "$server" = "$desired" ]; then downgrade_cancel "$cluster" "$desired"; fi
         cluster_state_set_if_changed "storage-$ORDINAL" ''
     fi
@@ -49,7 +49,7 @@ downgrade_cancel() {
     if text_is_older_minor "$1" "$2"; then
         if ! round_is_my_turn || ! clock_every 60 end-downgrade; then return 0; fi
     elif [ "$IS_LEADER" != 1 ]; then
-        # In the middle of a downgrade the other members still need the key.
+        # In the middle of a downgrade, the other members still need the key `downgrade`.
         return 0
     elif ! text_is_older_minor "$(cluster_state_get downgrade)" "$2"; then
         cluster_state_set_if_changed downgrade ''

@@ -66,7 +66,8 @@ publish_revisions() {
     fi
 }
 
-# publish_check_as_follower: the follower's generation check. A leader cut off from the API server would never notice a recovery.
+# publish_check_as_follower: stops a follower whose recovery generation is superseded. Followers check too, because a leader that is cut
+# off from the API server would never notice a recovery.
 publish_check_as_follower() {
     if ! generation_differs; then
         publish_record_agreement
@@ -80,9 +81,9 @@ publish_record_agreement() {
     file_write "$STATE_DIR/cluster-state-agreed" "$(clock_now)"
 }
 
-# publish_correct_cluster_id: completes a ConfigMap that does not contradict this generation but lacks its cluster ID or its name.
-# It was written before etcd reported the ID, by a fenced member, or before the recovery. Members that joined since then assumed
-# the previous generation; see generation_adopt.
+# publish_correct_cluster_id: adds the cluster ID or the generation's name to a ConfigMap that lacks them but does not contradict this
+# generation. Such a ConfigMap was written before etcd reported the ID, by a fenced member, or before the recovery. Members that joined
+# since then assumed the previous generation; see generation_adopt.
 publish_correct_cluster_id() {
     local id generation data
     id=$(file_read "$DATA_ROOT/cluster-id")
@@ -96,8 +97,8 @@ publish_correct_cluster_id() {
     cluster_state_compare_and_set "$data" || true
 }
 
-# publish_has_data: a pod with data but no leader reports that to a ConfigMap that knows no cluster (a new one beside retained
-# volumes). This prevents a second bootstrap and lets the other pods say what they are waiting for.
+# publish_has_data: reports this leaderless pod's data to a ConfigMap that knows no cluster (a new one beside retained volumes). The
+# report prevents a second bootstrap, and lets the other pods name what they are waiting for.
 publish_has_data() {
     clock_every 15 publish-data || return 0
     if cluster_state_read && [ -z "$(cluster_state_get formed)" ]; then

@@ -48,7 +48,7 @@ reconcile_round() {
     if [ -e "$DATA_ROOT/joining" ]; then rm -f "$DATA_ROOT/joining"; fi
     publish_bootstrapped || return 1
     reconcile_poll
-    # Before auth_verify, so that a member with a quorum can veto even if its password is wrong.
+    # publish_reconcile runs before auth_verify, so that a member with a quorum can veto even if its password is wrong.
     if [ "$CLUSTER_STATE_SEEN" = yes ]; then publish_reconcile; fi
     if ! auth_verify; then
         epoch_reconcile
@@ -74,13 +74,14 @@ reconcile_is_joining() {
     [ -e "$DATA_ROOT/joining" ] && ! { etcd_has_quorum && reconcile_is_voter; }
 }
 
-# reconcile_is_voter: whether the local etcd shows that it is no learner. etcd 3.4 has no such check, but only a voter answers.
+# reconcile_is_voter: whether the local etcd shows that it is not a learner. etcd 3.4 lacks /readyz/non_learner, but only a voter
+# returns the member list.
 reconcile_is_voter() {
     etcd_http_get "$LOCAL_METRICS_URL/readyz/non_learner" >/dev/null || etcd_read_members "$LOCAL_CLIENT_URL"
 }
 
-# reconcile_stuck_learner: handles a learner that is not promoted. A learner keeps reporting its last leader even after it is
-# gone.
+# reconcile_stuck_learner: checks whether an unpromoted learner has lost its voters. A learner keeps reporting its last leader even
+# after that leader is gone.
 reconcile_stuck_learner() {
     if [ "$ROUNDS" -le 20 ] || ! clock_every 5 consider-recovery; then return 0; fi
     reconcile_try_remediation

@@ -98,8 +98,8 @@ v2_publish() {
     cluster_state_set_if_changed "v2-$ORDINAL" "$known"
 }
 
-# v2_content: prints the result of the check. Time is limited because a recovery may need a veto, and memory because etcd needs
-# it.
+# v2_content: checks the member's data for v2 content, and prints the value for v2-N. The check has a time limit because the reconcile
+# loop may have to veto a recovery, and a memory limit because it shares the container with etcd.
 v2_content() {
     local text
     # shellcheck disable=SC3045 # busybox supports ulimit -d

@@ -18,7 +18,7 @@ epoch_on_volume() {
     if text_is_number "$epoch"; then echo "$epoch"; else echo 0; fi
 }
 
-# epoch_increment: durably raises the epoch past every known value, whichever member had the volume then. Does not publish it.
+# epoch_increment: durably raises the epoch past every value known for this ordinal, under any member ID. It does not publish it.
 epoch_increment() {
     local last seen
     rm -f "$STATE_DIR/epoch-published"
@@ -56,7 +56,8 @@ epoch_last_seen() {
     echo "${seen:-0}"
 }
 
-# epoch_record_prefix: prints how a rollback record for the current data starts. Any other record is stale: etcd has run since.
+# epoch_record_prefix: prints "MEMBER_ID EPOCH", with which a rollback record for the current data starts. A record with another start
+# is stale, because etcd has run since.
 epoch_record_prefix() {
     echo "$(file_read "$DATA_ROOT/member-id") $(epoch_on_volume)"
 }
@@ -72,7 +73,7 @@ epoch_is_rolled_back() {
 # rollback, so it must not count as accepting it.
 epoch_record_rollback() {
     local line
-    # Without this key the request ConfigMap was not read, so acceptVolumes is unknown.
+    # Without size-at-formation the request ConfigMap was not read, so acceptVolumes is unknown.
     if [ -z "$(cluster_state_get size-at-formation)" ]; then return 0; fi
     line="$(epoch_record_prefix) $(epoch_last_seen)"
     case $(file_read "$DATA_ROOT/held") in

@@ -48,9 +48,9 @@ fence_await_generation() {
     rm -f "$STATE_DIR/fenced"
 }
 
-# fence_is_required: whether the ConfigMap names another generation and something backs that up: this member was already fenced,
-# Pulumi requests that generation, or one of its members is serving. Without the fence, a returning old majority would accept
-# writes until it noticed. An unreachable API server only blocks members that were already fenced.
+# fence_is_required: whether the ConfigMap names another generation and further evidence supports it: this member was already fenced,
+# Pulumi requests that generation, or one of its members is serving. Without the fence, a returning old majority would accept writes
+# until it noticed. An unreachable API server only blocks members that were already fenced.
 fence_is_required() {
     if ! cluster_state_read_with_statefulset; then
         if [ ! -e "$STATE_DIR/fenced" ] && [ ! -e "$DATA_ROOT/newer-life" ]; then return 1; fi
@@ -81,8 +81,8 @@ fence_try_recovery() {
     return 1
 }
 
-# fence_publish: tells a recreated ConfigMap that the cluster was bootstrapped (with an unknown ID) and which generation is
-# current. There may be no other member to do so, and no recovery can start without it. A request that exists at this point is
+# fence_publish: records in a recreated ConfigMap that the cluster was bootstrapped (with an unknown ID) and which generation is
+# current. There may be no other member to do so, and no recovery can start without that record. A request that exists at this point is
 # left over in the stack, so it is marked as refused; only a later request counts.
 fence_publish() {
     local generation data='"formed":"unknown"' request

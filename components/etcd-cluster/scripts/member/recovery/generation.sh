@@ -32,7 +32,7 @@ generation_current() {
     fi
 }
 
-# generation_is_requested REQUEST: whether Pulumi requests it and it was not refused.
+# generation_is_requested REQUEST: whether REQUEST is the current recovery request and was not refused.
 generation_is_requested() {
     [ "$1" = "$(cluster_state_get recover-from)" ] && [ "$1" != "$(cluster_state_get recovery-refused)" ]
 }
@@ -100,8 +100,8 @@ generation_is_superseded() {
     return 1
 }
 
-# generation_disk_is_replaceable: whether a quorum is serving without this disk, either in a later generation or in its own
-# cluster. The latter may still list this member, but the disk is not what that member acknowledged.
+# generation_disk_is_replaceable: whether a quorum is serving without this disk, either in a later generation or in the disk's own
+# cluster. That cluster may still list this member, although the disk no longer holds what the member acknowledged.
 generation_disk_is_replaceable() {
     etcd_ask_others "$(cluster_state_max_members)" "$(disk_cluster_id)" || { generation_differs && generation_is_superseded; }
 }
@@ -122,14 +122,14 @@ generation_recently_confirmed() {
     clock_is_recent "$LINE" $((VETO_SECONDS * 3 / 4))
 }
 
-# generation_reconcile: applies the table above on a member that has a leader. Succeeds when the generations match.
+# generation_reconcile: applies the table in this file's header on a member that has a leader. Succeeds when the generations match.
 generation_reconcile() {
     generation_adopt || return 1
     if ! generation_differs; then
         rm -f "$STATE_DIR/mismatch-since"
         return 0
     fi
-    # Only the StatefulSet says which members to ask.
+    # Without the StatefulSet, the ordinals to ask are unknown.
     if [ "$STS_SEEN" != yes ]; then return 1; fi
     if generation_is_rollback || generation_is_superseded; then
         generation_stop_etcd

@@ -47,8 +47,8 @@ preflight_disks_are_empty() {
     return 1
 }
 
-# preflight_awaits_migration: whether REQUEST names the file of `etcd-cluster migrate from`, and that is missing. The command
-# uploads it while the rollout waits, so this is no obstacle.
+# preflight_awaits_migration: whether REQUEST names the snapshot of `etcd-cluster migrate from`, and that file is missing. The command
+# uploads it while the rollout waits, so its absence is not reported as an obstacle.
 preflight_awaits_migration() {
     local name
     name=$(request_snapshot_name "$REQUEST")

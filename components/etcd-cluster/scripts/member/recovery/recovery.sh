@@ -94,8 +94,7 @@ recovery_publish() {
     recovery_delete_fetched_backup "$generation"
 }
 
-# recovery_delete_fetched_backup REQUEST: deletes the backup that was downloaded for REQUEST. A file that the user supplied is
-# kept.
+# recovery_delete_fetched_backup REQUEST: deletes the backup that was downloaded for REQUEST, but never a user's own file.
 recovery_delete_fetched_backup() {
     local name
     name=backup-$(request_nonce "$1").db

@@ -13,7 +13,7 @@
 # restore_or_wait: one poll by a pod without data while a restore is requested. Succeeds when the restore has begun on this pod.
 restore_or_wait() {
     local request
-    # Saved first, because preflight_recovery reads the ConfigMap again and may fail.
+    # The request is saved first, because preflight_recovery reads the ConfigMap again and may fail.
     request=$(request_pending)
     if [ -z "$(cluster_state_get formed)" ] && ! report_empty; then return 1; fi
     cluster_state_set_if_changed "empty-$ORDINAL" "$request"
@@ -26,8 +26,8 @@ restore_or_wait() {
     return 1
 }
 
-# restore_await_backup PATH: pauses for up to eight seconds while that is missing. Each poll starts kubectl twice, which takes CPU
-# from the restore Job and from the API server that relays its copy.
+# restore_await_backup PATH: pauses for up to eight seconds while PATH is missing. Each poll of the cluster state starts kubectl twice,
+# which takes CPU from the restore Job and from the API server that relays its copy.
 restore_await_backup() {
     local seconds
     if [ -e "$1" ]; then return 0; fi
@@ -60,7 +60,7 @@ restore_to_staging() {
 
 # restore_revision_bump FILE: prints the amount to add to the snapshot's revision.
 restore_revision_bump() {
-    # The check is cached, unless the pod was recreated.
+    # This call writes snapshot-status. Its result is cached, unless the pod was recreated.
     snapshot_file_problem "${1##*/}" >/dev/null
     snapshot_revision_bump "$(snapshot_revision)" "$(if request_had_high_revisions; then echo yes; fi)"
 }
@@ -109,7 +109,7 @@ restore_resume() {
             return
         fi
         restore_retire_old_data
-        # The restore Job has given a backup the password already.
+        # The restore Job has already set this stack's root password in a backup that it prepared.
         if [ "${file##*/}" = "backup-$(request_nonce "$REQUEST").db" ]; then inherit_mark unverified; else inherit_mark snapshot; fi
         recovery_start_generation "$REQUEST"
     fi

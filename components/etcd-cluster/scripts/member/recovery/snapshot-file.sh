@@ -22,7 +22,7 @@ snapshot_file_should_recheck() {
 # etcdutl verifies it again during the restore.
 snapshot_file_problem() {
     local file="$DATA_ROOT/$1" fingerprint
-    # The restore Job has tested its directory, which needs no further space.
+    # A directory comes from the restore Job, which has tested it. Moving it into place needs no free space.
     if [ -d "$file" ]; then
         file_write "$STATE_DIR/snapshot-content" "$file"
         return

@@ -44,8 +44,8 @@ veto_period_is_over() {
     clock_elapsed "$since" "$VETO_SECONDS"
 }
 
-# veto_is_impossible: whether every pod has reported an empty volume since REQUEST was made. Only a pod with data can veto: the
-# API server rejects the token of a deleted pod, even if its etcd still runs on an unreachable node.
+# veto_is_impossible: whether every pod has reported an empty volume while REQUEST was pending. Only a pod with data can veto: the API
+# server rejects the token of a deleted pod, even if its etcd still runs on an unreachable node.
 veto_is_impossible() {
     local i
     for i in $(pod_ordinals $((STS_PODS > STS_REPLICAS ? STS_PODS : STS_REPLICAS))); do
@@ -60,7 +60,7 @@ veto_announce() {
     cluster_state_patch "{\"metadata\":{\"annotations\":{\"$RECOVER_FROM\":\"$1\"}}}"
 }
 
-# veto_clear_announcement: removes that annotation.
+# veto_clear_announcement: removes the annotation that veto_announce wrote.
 veto_clear_announcement() {
     cluster_state_patch "{\"metadata\":{\"annotations\":{\"$RECOVER_FROM\":null}}}"
 }
