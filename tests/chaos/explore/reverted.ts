@@ -36,7 +36,7 @@ export const REVERTED: readonly Reverted[] = [
                 "else",
             ],
             ["member/pre-stop.sh", "LIMIT=${LIMIT:-145}", "LIMIT=${LIMIT:-36}"],
-            ["member/reconcile/surplus.sh", "local grace=0", "local grace=60"],
+            ["member/scale-down.sh", "local grace=0", "local grace=60"],
         ],
     },
     {
