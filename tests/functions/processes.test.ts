@@ -115,7 +115,7 @@ describe("TERM", () => {
     it("is overdue after the grace period, so a pod that is still desired cancels leaving", () => {
         const keeps = (code: string, since = "1000", ordinal = 1) => {
             const shell = new Shell(START, ordinal).has("state/leaving", since);
-            const { said } = shell.run(`clock_read() { NOW=1240; }\n${code}\ncancel_leaving`);
+            const { said } = shell.run(`clock_read() { NOW=1240; }\n${code}\nscale_down_cancel_if_overdue`);
             const kept = shell.file("state/leaving") !== undefined;
             assert.equal(/was leaving but was never stopped, and is needed/.test(said), !kept);
             return kept;

@@ -39,7 +39,7 @@ describe("a reconcile round", () => {
     const more = [
         "publish_reconcile",
         "epoch_reconcile",
-        "surplus_reconcile",
+        "scale_down_reconcile",
         "data_prune_quarantine",
         "join_promote",
         "preflight_recovery",
@@ -67,18 +67,18 @@ describe("a reconcile round", () => {
         "disk_record_member_id recovery_finish publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url";
 
     it("runs every step in order, on followers and on the leader", () => {
-        assert.equal(round(""), `${HEALTHY} data_prune_quarantine surplus_reconcile settled leaderless 0`);
+        assert.equal(round(""), `${HEALTHY} data_prune_quarantine scale_down_reconcile settled leaderless 0`);
         assert.equal(
             round(metrics(1, 1)),
-            "disk_record_member_id recovery_finish publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url data_prune_quarantine surplus_reconcile settled leaderless 0",
+            "disk_record_member_id recovery_finish publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url data_prune_quarantine scale_down_reconcile settled leaderless 0",
         );
         assert.equal(
             round("", undefined, 7),
-            `${HEALTHY} data_prune_quarantine surplus_reconcile settled leaderless 0`,
+            `${HEALTHY} data_prune_quarantine scale_down_reconcile settled leaderless 0`,
         );
         const leaving =
             "disk_record_member_id recovery_finish publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url data_prune_quarantine again leaderless 0";
-        assert.equal(round("surplus_reconcile() { return 1; }"), leaving, "the next round comes soon");
+        assert.equal(round("scale_down_reconcile() { return 1; }"), leaving, "the next round comes soon");
     });
 
     it("leaves the status of a leaving member to the preStop hook", () => {

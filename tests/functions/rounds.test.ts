@@ -9,7 +9,7 @@ const START = ["member/start"];
 describe("a member with a leader", () => {
     const round = (code: string) =>
         new Shell(START).run(`etcd_read_metrics() { HAS_LEADER=1; }
-            publish_bootstrapped() { :; }; auth_verify() { :; }; epoch_reconcile() { :; }; address_update_peer_url() { :; }; surplus_reconcile() { :; }
+            publish_bootstrapped() { :; }; auth_verify() { :; }; epoch_reconcile() { :; }; address_update_peer_url() { :; }; scale_down_reconcile() { :; }
             reconcile_peer_is_missing() { return 1; }
             ${named("publish_reconcile", "downgrade_reconcile", "join_promote", "reconcile_stuck_learner")}
             ${code}

@@ -34,10 +34,10 @@ describe("a member that removes itself", () => {
     });
 
     it("is stopped at the deadline, and no sooner", () => {
-        const { out } = pod().run(`BEGIN=1000 NOW=1142
+        const { out } = pod().run(`HOOK_BEGAN=1000 NOW=1142
             clock_read() { :; }
             sleep() { NOW=$((NOW + $1)); if [ "$NOW" -gt 1150 ]; then exit; fi; }
-            kill() { echo "ends $1 after $((NOW - BEGIN))"; }
+            kill() { echo "ends $1 after $((NOW - HOOK_BEGAN))"; }
             kill_at_deadline worker`);
         assert.deepEqual(out, ["ends worker after 145"]);
     });

@@ -19,7 +19,7 @@ describe("a surplus member", () => {
                 membership_remove() { echo "$2"; }
                 IS_LEADER=1 DEAD=none STS_SEEN=yes
                 ${code}
-                surplus_reconcile || echo again`,
+                scale_down_reconcile || echo again`,
                 list,
             );
             return out.join(" ");
@@ -136,7 +136,7 @@ describe("a scale-down", () => {
                 local step=0
                 CASE="$1 to $2, dead: $3, by $4" DEAD=$3 STS_REPLICAS=$2
                 LIST=$(members "$1")
-                while [ "$step" -lt 9 ] && membership_next_to_leave "$2"; do
+                while [ "$step" -lt 9 ] && scale_down_choose_next "$2"; do
                     membership_remove any "$LEAVER_ID" 2>/dev/null || echo "$CASE: $CTL_ERROR"
                     step=$((step + 1))
                 done

@@ -307,7 +307,7 @@ describe("member/pre-stop.sh", () => {
     const leaves = (code: string, ordinal = 3, uid = "uid") =>
         new Shell(STOP, ordinal)
             .has("state/statefulset-uid", uid)
-            .succeeds(`etcd_ask_others() { return 1; }; sleep() { BEGIN=$((BEGIN - 10)); }; ${code}; should_leave`);
+            .succeeds(`etcd_ask_others() { return 1; }; sleep() { HOOK_BEGAN=$((HOOK_BEGAN - 10)); }; ${code}; scale_down_should_leave`);
 
     it("leaves only if the StatefulSet that started the pod was scaled down", () => {
         assert.equal(leaves(":"), true);
@@ -325,9 +325,9 @@ describe("member/pre-stop.sh", () => {
             .has("data/member-id", id)
             .run(
                 `etcd_ask_others() { LIST='${[...others, voter(3)].join("\n")}'; }
-                sleep() { echo waits; BEGIN=$((BEGIN - 10)); }
+                sleep() { echo waits; HOOK_BEGAN=$((HOOK_BEGAN - 10)); }
                 ${code}
-                if should_leave; then echo leaves; else echo restarts; fi`,
+                if scale_down_should_leave; then echo leaves; else echo restarts; fi`,
             )
             .out.join(" ");
 
@@ -347,7 +347,7 @@ describe("member/pre-stop.sh", () => {
 
     it("takes another step only while there is time", () => {
         const inTime = (seconds: number) =>
-            new Shell(STOP).succeeds(`BEGIN=$(($(clock_now) - ${seconds})); has_time_left`);
+            new Shell(STOP).succeeds(`HOOK_BEGAN=$(($(clock_now) - ${seconds})); scale_down_has_time_left`);
         assert.equal(inTime(0), true);
         assert.equal(inTime(129), true);
         assert.equal(inTime(131), false);
@@ -360,7 +360,7 @@ describe("member/pre-stop.sh", () => {
             etcd_serves() { :; }
             etcd_ctl() { echo "$2 $3" >&3; }
             ${code}
-            transfer_leadership 3>&1`,
+            leadership_transfer 3>&1`,
             list,
         ).out;
     const three = [voter(0), voter(1), voter(2)];
@@ -383,7 +383,7 @@ describe("member/pre-stop.sh", () => {
         assert.deepEqual(transfers(three, "clock_elapsed() { :; }"), []);
     });
 
-    /** Runs `leave` to its end; every sleep takes ten seconds. */
+    /** Runs `scale_down_leave` to its end; every sleep takes ten seconds. */
     const leave = (code: string, list = [...others, voter(3)], ordinal = 3) => {
         const shell = new Shell(STOP, ordinal).has("data/member-id", `a${ordinal}`).has("state/leaving", "1");
         shell.has("state/statefulset-uid", "uid").has("list", list.join("\n"));
@@ -391,16 +391,16 @@ describe("member/pre-stop.sh", () => {
             `etcd_ask_others() { LIST=$(cat "$STATE_DIR/../list"); }
             etcd_read_members() { etcd_ask_others; }
             etcd_serves() { case " $DEAD " in *" $1 "*) return 1 ;; esac; }
-            transfer_leadership() { echo transfer; }
+            leadership_transfer() { echo transfer; }
             membership_remove() {
                 echo "remove $2"
                 grep -v "^$2," "$STATE_DIR/../list" >"$STATE_DIR/../less"
                 mv "$STATE_DIR/../less" "$STATE_DIR/../list"
             }
-            sleep() { BEGIN=$((BEGIN - 10)); }
+            sleep() { HOOK_BEGAN=$((HOOK_BEGAN - 10)); }
             DEAD=none
             ${code}
-            leave`,
+            scale_down_leave`,
         );
         return { out: out.join(" "), said, leaving: shell.file("state/leaving") };
     };
@@ -421,7 +421,7 @@ describe("member/pre-stop.sh", () => {
 
     it("removes dead members first, then the highest ordinal, including members that miss their turn", () => {
         const five = [voter(0), voter(1), voter(2), voter(3), voter(4)];
-        const waits = "sleep() { echo waits; BEGIN=$((BEGIN - 10)); }";
+        const waits = "sleep() { echo waits; HOOK_BEGAN=$((HOOK_BEGAN - 10)); }";
         assert.equal(
             leave(waits, five).out,
             "waits waits remove a4 waits transfer remove a3 waits",
@@ -480,9 +480,9 @@ describe("member/pre-stop.sh", () => {
     const stops = (code: string) => {
         const shell = new Shell(STOP, 3);
         const { out } = shell.run(
-            `should_leave() { :; }
-            transfer_leadership() { echo transfer; }
-            leave() { echo leave; }
+            `scale_down_should_leave() { :; }
+            leadership_transfer() { echo transfer; }
+            scale_down_leave() { echo leave; }
             clock_read() { NOW=1000; }
             ${code}
             stop_member`,
@@ -492,7 +492,7 @@ describe("member/pre-stop.sh", () => {
 
     it("sets the leaving flag, with a timestamp, before it leaves", () => {
         assert.equal(stops(""), "leave 1000");
-        assert.equal(stops("should_leave() { return 1; }"), "transfer stays");
+        assert.equal(stops("scale_down_should_leave() { return 1; }"), "transfer stays");
     });
 
     it("exits on time even if a step hangs", () => {

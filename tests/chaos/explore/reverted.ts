@@ -31,8 +31,8 @@ export const REVERTED: readonly Reverted[] = [
         again: "a departing member removes only itself, and the leader removes surplus members late",
         edits: [
             [
-                "member/pre-stop.sh",
-                `elif [ "$LEAVER_STATE" = serves ] && ! clock_elapsed "$BEGIN" "$TURN"; then`,
+                "member/scale-down.sh",
+                `elif [ "$LEAVER_STATE" = serves ] && ! clock_elapsed "$HOOK_BEGAN" "$TURN"; then`,
                 "else",
             ],
             ["member/pre-stop.sh", "LIMIT=${LIMIT:-145}", "LIMIT=${LIMIT:-36}"],

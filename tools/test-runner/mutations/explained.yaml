@@ -32,12 +32,12 @@
 - id: member/bootstrap/learner.sh:learner_slot_is_free:2:false
   line: if [ -z "$line" ] || [ -z "$i" ] || etcd_http_get "$(pod_metrics_url "$i")/metrics" >/dev/null; then
   why: an empty line has no ordinal, so the next operand says the same
-- id: lib/membership.sh:membership_next_to_leave:1:false
+- id: member/scale-down.sh:scale_down_choose_next:1:false
   line: if [ ! -s "$SCRATCH_DIR/members.$$" ]; then return 1; fi
   why: without members the read at the end fails as well, and no caller looks at LEAVER after a failure
-- id: member/pre-stop.sh:leave:6:true
-  line: if kube_read_statefulset && ! is_surplus; then
-  why: a read that fails leaves STS_LIVE and STS_REPLICAS as they were, and leave runs only while those say that the pod is surplus
+- id: member/scale-down.sh:scale_down_leave:6:true
+  line: if kube_read_statefulset && ! scale_down_is_surplus; then
+  why: a read that fails leaves STS_LIVE and STS_REPLICAS as they were, and scale_down_leave runs only while those say that the pod is surplus
 - id: member/reconcile/reconcile.sh:reconcile_poll:8:true
   line: cluster_state_read_with_statefulset || round_poll_soon
   why: only changes the status of reconcile_poll, which reconcile_round ignores; that runs as a condition, so without errexit

@@ -6,7 +6,7 @@
 # Whole fields are compared, because "unstarted" contains "started" and etcd-10 contains etcd-1. IDs are compared as text (`id
 # ""`): awk reads 25678963e534404 as an infinite number, which busybox finds unequal to itself.
 #
-# Sets: CTL_ERROR LEAVER LEAVER_ID LEAVER_STATE
+# Sets: CTL_ERROR
 
 # membership_awk ARGS...: runs awk on LIST, for this module only.
 membership_awk() {
@@ -125,22 +125,6 @@ membership_voter_serves() {
     if ! membership_is_started "$1"; then return 1; fi
     i=$(membership_ordinals "$1")
     [ -z "$i" ] || etcd_serves "$i" --ignore-corruption
-}
-
-# membership_next_to_leave COUNT: picks the next member to remove among the ordinals from COUNT up, and sets LEAVER, LEAVER_ID and
-# LEAVER_STATE (silent or serves). Silent members go first, because they only raise the quorum; then the highest ordinal. Fails if
-# there is none.
-membership_next_to_leave() {
-    local i id
-    membership_own_members | awk -v count="$1" '$1 >= count' >"$SCRATCH_DIR/members.$$"
-    if [ ! -s "$SCRATCH_DIR/members.$$" ]; then return 1; fi
-    {
-        while read -r i id; do
-            if membership_voter_serves "$(membership_by_id "$id")"; then echo "serves $i $id"; else echo "silent $i $id"; fi &
-        done
-        wait
-    } <"$SCRATCH_DIR/members.$$" | sort -k 1,1r -k 2,2rn >"$SCRATCH_DIR/leavers.$$"
-    read -r LEAVER_STATE LEAVER LEAVER_ID <"$SCRATCH_DIR/leavers.$$"
 }
 
 # membership_remove ENDPOINT ID: the only function that removes a member. It refuses if the quorum would be lost; etcd's

@@ -59,6 +59,8 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/member/takeover.sh"
 . "$SCRIPTS_DIR/member/inherit.sh"
 . "$SCRIPTS_DIR/member/stall.sh"
+. "$SCRIPTS_DIR/member/leadership.sh"
+. "$SCRIPTS_DIR/member/scale-down.sh"
 . "$SCRIPTS_DIR/member/launch.sh"
 . "$SCRIPTS_DIR/member/bootstrap/report.sh"
 . "$SCRIPTS_DIR/member/bootstrap/bootstrap.sh"
@@ -79,7 +81,6 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/member/reconcile/v2.sh"
 . "$SCRIPTS_DIR/member/reconcile/auth.sh"
 . "$SCRIPTS_DIR/member/reconcile/downgrade.sh"
-. "$SCRIPTS_DIR/member/scale-down.sh"
 . "$SCRIPTS_DIR/member/reconcile/reconcile.sh"
 
 # main: decides, launches etcd and handles its exit, until the pod is stopped.
@@ -231,20 +232,9 @@ idle_after_leaving() {
     while [ "$TERMINATING" = no ] && [ -e "$STATE_DIR/leaving" ]; do
         sleep 10 &
         process_run_child $! || true
-        cancel_leaving &
+        scale_down_cancel_if_overdue &
         process_run_child $! || true
     done
-}
-
-# cancel_leaving: clears the flag if the pod has long outlasted its grace period and its ordinal is desired.
-cancel_leaving() {
-    local since
-    since=$(file_read "$STATE_DIR/leaving")
-    if ! clock_elapsed "$since" 240 || ! kube_read_statefulset; then return 0; fi
-    if [ "$STS_LIVE" = yes ] && [ "$ORDINAL" -lt "$STS_REPLICAS" ]; then
-        log "this pod was leaving but was never stopped, and is needed (replicas $STS_REPLICAS): starting again"
-        rm -f "$STATE_DIR/leaving"
-    fi
 }
 
 main "$@"

@@ -1,6 +1,6 @@
 #!/bin/sh
 # The reconcile loop, which member/start.sh runs in the background for as long as etcd runs. Each round handles learner promotion,
-# the cluster-state ConfigMap, auth, the peer URL and surplus members. Any step may fail and is retried in the next round.
+# the cluster-state ConfigMap, auth, the peer URL and scale-down. Any step may fail and is retried in the next round.
 #
 # Sets: CLUSTER_STATE_SEEN LEADERLESS ORPHANED PEERS ROUNDS STS_SEEN TLS_FAILURE
 
@@ -65,7 +65,7 @@ reconcile_round() {
     if [ ! -e "$STATE_DIR/leaving" ]; then log_reason starting "member $SERVER_ID is up"; fi
     address_update_peer_url || return 1
     data_prune_quarantine
-    surplus_reconcile
+    scale_down_reconcile
 }
 
 # reconcile_is_joining: whether this member has never shown that it is a voter. etcd does not know that it is a learner until the
