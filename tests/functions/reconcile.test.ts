@@ -430,7 +430,7 @@ describe("the ConfigMap and the StatefulSet", () => {
 
     it("are polled periodically, and again at once after a failure", () => {
         assert.equal(poll(""), "yes yes,no no");
-        assert.equal(poll("VETO_SECONDS=1"), "yes yes,yes yes");
+        assert.equal(poll("VETO_POLL_SECONDS=0"), "yes yes,yes yes");
         assert.equal(poll("kube_read_statefulset() { kube_read_statefulset() { :; }; return 1; }"), "yes no,yes yes");
     });
 

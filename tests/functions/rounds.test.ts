@@ -42,7 +42,7 @@ describe("a member with a leader", () => {
     });
 
     it("never polls less often because a member is missing", () => {
-        assert.equal(pollCount("VETO_SECONDS=5"), 2);
+        assert.equal(pollCount("VETO_POLL_SECONDS=2"), 2);
     });
 });
 

@@ -409,7 +409,7 @@ describe("member/pre-stop.sh", () => {
         assert.equal(leave("").out, "transfer remove a3");
         assert.match(leave("").said, /left the cluster/);
         assert.equal(leave("", others).out, "", "it was already removed");
-        const never = leave("LIMIT=45; membership_remove() { echo tries; return 1; }");
+        const never = leave("PRE_STOP_SECONDS=45; membership_remove() { echo tries; return 1; }");
         assert.equal(never.out, "transfer tries transfer tries transfer tries");
         assert.match(never.said, /not removed in time/);
         assert.match(

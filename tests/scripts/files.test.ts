@@ -37,7 +37,7 @@ describe("state files on a full volume", () => {
             const call = `. ./lib/env.sh; . ./lib/file.sh; if ${write} "$1" after; then exit 0; else exit 3; fi`;
             const { status } = spawnSync("busybox", ["sh", "-c", call, "sh", path.join(volume, "note")], {
                 cwd: SCRIPTS,
-                env: { PATH: process.env.PATH, STATE_DIR: `${volume}-state`, ...env },
+                env: { PATH: process.env.PATH, SCRIPTS_DIR: SCRIPTS, STATE_DIR: `${volume}-state`, ...env },
             });
             assert.equal(status, 3, "the failure was not reported");
             assert.equal(fs.readFileSync(path.join(volume, "note"), "utf8"), "before\n");

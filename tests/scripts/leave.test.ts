@@ -9,7 +9,7 @@ describe("preStop keeps the member", () => {
 
     before(async () => {
         // Shorten the 30-second wait.
-        cluster = await Cluster.ready({ replicas: 3, env: { DOUBT: "2" } });
+        cluster = await Cluster.ready({ replicas: 3, env: { API_RETRY_SECONDS: "2" } });
         members = await cluster.settledAt(3);
         // Pod 2 is surplus from here on, but each test gives it a reason to doubt that.
         await cluster.setReplicas(2);
@@ -107,7 +107,7 @@ describe("preStop removes the member", () => {
 
     it("unless no quorum would remain, in which case the data and the cluster survive", async () => {
         // The removal can never succeed, so shorten the wait.
-        await Cluster.with({ replicas: 3, env: { LIMIT: "40" } }, async (cluster) => {
+        await Cluster.with({ replicas: 3, env: { PRE_STOP_SECONDS: "40" } }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
             const members = await cluster.settledAt(3);

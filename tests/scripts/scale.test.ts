@@ -8,7 +8,7 @@ import { killWhen } from "../support/shell/points";
 describe("scaling", () => {
     it("goes from 3 to 5 and back under writes", async () => {
         // The turn of a lower ordinal may come late on a slow machine.
-        await Cluster.with({ replicas: 3, env: { LIMIT: "50" } }, async (cluster) => {
+        await Cluster.with({ replicas: 3, env: { PRE_STOP_SECONDS: "50" } }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
             const original = await cluster.settledAt(3);

@@ -12,8 +12,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 
 # main ARGS...: executes etcdctl, which rejects an option that is set both as a variable and as an argument.
 main() {
-    # With little CPU, a login can take longer than etcdctl's default of two seconds.
-    if ! is_given dial-timeout "$@"; then export ETCDCTL_DIAL_TIMEOUT=10s; fi
+    if ! is_given dial-timeout "$@"; then export ETCDCTL_DIAL_TIMEOUT="${USER_DIAL_SECONDS}s"; fi
     if is_given cacert "$@"; then unset ETCDCTL_CACERT; fi
     if is_given cert "$@"; then unset ETCDCTL_CERT; fi
     if is_given key "$@"; then unset ETCDCTL_KEY; fi

@@ -32,10 +32,10 @@ export const REVERTED: readonly Reverted[] = [
         edits: [
             [
                 "member/scale-down.sh",
-                `elif [ "$LEAVER_STATE" = serves ] && ! clock_elapsed "$HOOK_BEGAN" "$TURN"; then`,
+                `elif [ "$LEAVER_STATE" = serves ] && ! clock_elapsed "$HOOK_BEGAN" "$LEAVE_TURN_SECONDS"; then`,
                 "else",
             ],
-            ["member/pre-stop.sh", "LIMIT=${LIMIT:-145}", "LIMIT=${LIMIT:-36}"],
+            ["lib/timeouts.sh", "PRE_STOP_SECONDS=${PRE_STOP_SECONDS:-145}", "PRE_STOP_SECONDS=${PRE_STOP_SECONDS:-36}"],
             ["member/scale-down.sh", "local grace=0", "local grace=60"],
         ],
     },

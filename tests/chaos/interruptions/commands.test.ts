@@ -30,7 +30,7 @@ describe("the commands that are kill points", () => {
     it("are functions of the shim, unless they run under timeout", () => {
         const shim = fs.readFileSync(path.join(__dirname, "shim.sh"), "utf8");
         const functions = [...shim.matchAll(/^(\w+)\(\) \{/gm)].map(([, name]) => name!);
-        const alone = code.map((text) => text.replaceAll(/\btimeout \d+ \w+/g, "timeout"));
+        const alone = code.map((text) => text.replaceAll(/\btimeout \S+ \w+/g, "timeout"));
         assert.deepEqual(
             programsCalled(alone, POINTS).filter((program) => !functions.includes(program)),
             [],

@@ -16,7 +16,7 @@ export const POINTS = new Set(
     "etcd etcdctl etcdutl find kill kubectl mkdir mkfifo mv nc rm sync timeout wget".split(" "),
 );
 
-const POSITION = String.raw`(?:^|[;&|({!]|\b(?:then|do|else|if|while|until|timeout \d+)\s)\s*(?:\w+=\S*\s+)*`;
+const POSITION = String.raw`(?:^|[;&|({!]|\b(?:then|do|else|if|while|until|timeout \S+)\s)\s*(?:\w+=\S*\s+)*`;
 
 /** Comments and arithmetic, which contain no commands. */
 const NOT_CODE = [/(^|\s)#.*$/gm, /\$\(\([^()]*\)\)/g];

@@ -28,7 +28,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/job/lock.sh"
 . "$SCRIPTS_DIR/defrag/databases.sh"
 
-LONGEST=${LONGEST:-600}                   # seconds allowed per database; member/probes/live.sh allows the same
+LONGEST=${LONGEST:-$REBUILD_SECONDS}      # seconds per database; the liveness probe would end a longer defragmentation
 PAUSE=${PAUSE:-30}                        # seconds between two members
 CATCH_UP_SECONDS=${CATCH_UP_SECONDS:-300}  # seconds for a member to catch up
 COMPACTION=${COMPACTION:-}                # `off` if the user manages compaction

@@ -6,9 +6,9 @@
 
 CTL_ERROR=''      # why the last call failed
 
-# etcd_http_get URL [SECONDS]: prints the response body. Fails on any status but 200, or after SECONDS (default 3).
+# etcd_http_get URL [SECONDS]: prints the response body. Fails on any status but 200, or after SECONDS (default HTTP_SECONDS).
 etcd_http_get() {
-    timeout "${2:-3}" wget -q -O - "$1" 2>/dev/null
+    timeout "${2:-$HTTP_SECONDS}" wget -q -O - "$1" 2>/dev/null
 }
 
 # etcd_ctl ENDPOINT ARGS...: runs etcdctl as root against one endpoint. The password is passed in the environment of that process,
@@ -17,21 +17,28 @@ etcd_ctl() {
     etcd_ctl_with_password "$PASSWORD_FILE" "$@"
 }
 
-# etcd_ctl_with_password FILE ENDPOINT ARGS...: etcd_ctl with the root password in FILE. The dial timeout includes the login, which
-# takes seconds on a member of the Bitnami chart: it has a low CPU limit, and signs its tokens with RSA.
+# etcd_ctl_with_password FILE ENDPOINT ARGS...: etcd_ctl with the root password in FILE.
 etcd_ctl_with_password() {
-    local file="$1" endpoint="$2" dial=2s code=0
+    local file="$1" endpoint="$2" dial="$CTL_DIAL_SECONDS" code=0
     shift 2
-    if text_contains " $endpoint " " ${JOIN_EXISTING:-} "; then dial=8s; fi
+    if text_contains " $endpoint " " ${JOIN_EXISTING:-} "; then dial=$FOREIGN_DIAL_SECONDS; fi
     ETCDCTL_USER=root ETCDCTL_PASSWORD=$(cat "$file") \
-        timeout 9 etcdctl --endpoints="$endpoint" --dial-timeout="$dial" --command-timeout=5s "$@" \
+        timeout "$CTL_SECONDS" etcdctl --endpoints="$endpoint" --dial-timeout="${dial}s" --command-timeout="${CTL_COMMAND_SECONDS}s" "$@" \
         2>"$SCRATCH_DIR/ctl-error.$$" || code=$?
     case $code in
         0) return 0 ;;
-        124 | 143) CTL_ERROR='no answer from etcd within 9 s' ;;
+        124 | 143) CTL_ERROR="no answer from etcd within $CTL_SECONDS s" ;;
         *) CTL_ERROR=$(etcd_ctl_error) ;;
     esac
     return 1
+}
+
+# etcd_ctl_anonymous ENDPOINT ARGS...: runs etcdctl without a login, and discards its output. etcd_ctl_error prints why it failed.
+etcd_ctl_anonymous() {
+    local endpoint="$1"
+    shift
+    timeout "$CTL_SECONDS" etcdctl --endpoints="$endpoint" --dial-timeout="${CTL_DIAL_SECONDS}s" --command-timeout="${CTL_COMMAND_SECONDS}s" \
+        "$@" >/dev/null 2>"$SCRATCH_DIR/ctl-error.$$"
 }
 
 # etcd_ctl_error: prints etcdctl's last error line, skipping the JSON log of its client library.
@@ -75,20 +82,20 @@ etcd_parse_members() {
         END { flush() }'
 }
 
-# etcd_serves ORDINAL [OPTION]: whether that member reports, within 3 s (--quick: 1 s), that it is a voter with a quorum. A member
+# etcd_serves ORDINAL [OPTION]: whether that member reports that it is a voter with a quorum; --quick waits less long. A member
 # that is being adopted reports this only on its client port. Under alarm CORRUPT no member serves, so that a new member cannot
 # copy bad data. Members may still leave, so callers that count votes pass --ignore-corruption.
 etcd_serves() {
-    local check=readyz seconds=3
+    local check=readyz seconds="$HTTP_SECONDS"
     case ${2:-} in
         --ignore-corruption) check='readyz?exclude=data_corruption' ;;
-        --quick) seconds=1 ;;
+        --quick) seconds=$QUICK_HTTP_SECONDS ;;
     esac
     etcd_http_get "$(pod_metrics_url "$1")/$check" "$seconds" >/dev/null ||
         { [ -n "${ADOPT:-}" ] && etcd_http_get "$(pod_client_url "$1")/health" "$seconds" | grep -q '"health": *"true"'; }
 }
 
-# etcd_serving [OPTION] ORDINALS...: prints the ordinals that serve, sorted. It asks in parallel, so it takes at most 3 s.
+# etcd_serving [OPTION] ORDINALS...: prints the ordinals that serve, sorted. It asks in parallel, so dead members cost one timeout.
 etcd_serving() {
     local i option=''
     case ${1:-} in

@@ -14,10 +14,10 @@ KUBE_ERROR=''                             # why the last call failed
 # needs any, and it would take a third of the CPU time.
 kube() {
     local code=0
-    GOGC=off GOMEMLIMIT=64MiB timeout 5 kubectl --namespace="$POD_NAMESPACE" "$@" 2>"$SCRATCH_DIR/kube-error.$$" || code=$?
+    GOGC=off GOMEMLIMIT=64MiB timeout "$KUBECTL_SECONDS" kubectl --namespace="$POD_NAMESPACE" "$@" 2>"$SCRATCH_DIR/kube-error.$$" || code=$?
     case $code in
         0) return 0 ;;
-        124 | 143) KUBE_ERROR='no answer from the API server within 5 s' ;;
+        124 | 143) KUBE_ERROR="no answer from the API server within $KUBECTL_SECONDS s" ;;
         *) KUBE_ERROR=$(tail -n 1 "$SCRATCH_DIR/kube-error.$$" | cut -c 1-300) ;;
     esac
     return 1
@@ -47,7 +47,7 @@ kube_parse_statefulset() {
 }
 
 # kube_remember_statefulset: records the UID of this pod's StatefulSet. preStop compares it, so that another StatefulSet with the
-# same name cannot make the member leave. A pod that runs for 30 s under a new UID was orphaned and then adopted.
+# same name cannot make the member leave. A pod that keeps running under a new UID was orphaned and then adopted.
 kube_remember_statefulset() {
     local known
     known=$(file_read "$STATE_DIR/statefulset-uid")
@@ -56,7 +56,7 @@ kube_remember_statefulset() {
         rm -f "$STATE_DIR/adopted-by"
         return
     fi
-    if clock_elapsed "$(clock_first_seen "$STATE_DIR/adopted-by" "$STS_UID")" 30; then
+    if clock_elapsed "$(clock_first_seen "$STATE_DIR/adopted-by" "$STS_UID")" "$STATEFULSET_ADOPTION_SECONDS"; then
         log "StatefulSet $SET_NAME was recreated (UID $STS_UID) and has adopted this pod"
         file_write "$STATE_DIR/statefulset-uid" "$STS_UID"
         rm -f "$STATE_DIR/adopted-by"

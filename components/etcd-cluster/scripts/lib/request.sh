@@ -4,7 +4,6 @@
 #
 # Sets: no globals
 
-VETO_SECONDS=${VETO_SECONDS:-60}
 # This command gives the request a new nonce. Unsetting and setting the request would need a `pulumi up` in between, and so a quorum.
 REPEAT_REQUEST="pulumi up --replace '**:RandomString::*-recovery'"
 # The remediation for a snapshot that does not fit on the volume.

@@ -41,7 +41,7 @@ root_post() {
     local answer="$SCRATCH_DIR/root-answer"
     : >"$answer"
     # shellcheck disable=SC2094 # the request only checks whether the answer has begun
-    root_write_request "$2" "$3" "$answer" | { timeout 60 nc "$LOCAL_ADDRESS" "$1" || echo 'no answer from etcd'; } >>"$answer" 2>/dev/null
+    root_write_request "$2" "$3" "$answer" | { timeout "$ROOT_REQUEST_SECONDS" nc "$LOCAL_ADDRESS" "$1" || echo 'no answer from etcd'; } >>"$answer" 2>/dev/null
     CTL_ERROR=$(tail -n 1 "$answer" | cut -c 1-300)
     grep -q '^HTTP/1.. 200' "$answer" && tail -n 1 "$answer"
 }
@@ -52,7 +52,7 @@ root_write_request() {
     local since
     since=$(clock_now)
     printf 'POST /v3/%s HTTP/1.0\r\nAuthorization: %s\r\nContent-Length: %s\r\n\r\n%s' "$1" "$(root_token)" "$(printf '%s' "$2" | wc -c)" "$2"
-    until [ -s "$3" ] || clock_elapsed "$since" 60; do sleep 0.1; done
+    until [ -s "$3" ] || clock_elapsed "$since" "$ROOT_REQUEST_SECONDS"; do sleep 0.1; done
 }
 
 # root_reset PORT: gives root the password from the Secret; fails with CTL_ERROR. If the data has auth off, it deletes root instead,
@@ -60,9 +60,7 @@ root_write_request() {
 root_reset() {
     CTL_ERROR=$(password_problem)
     if [ -n "$CTL_ERROR" ]; then return 1; fi
-    if timeout 9 etcdctl --endpoints="http://$LOCAL_ADDRESS:$1" --dial-timeout=2s --command-timeout=5s user delete root >/dev/null 2>"$SCRATCH_DIR/ctl-error.$$"; then
-        return 0
-    fi
+    if etcd_ctl_anonymous "http://$LOCAL_ADDRESS:$1" user delete root; then return 0; fi
     CTL_ERROR=$(etcd_ctl_error)
     case $CTL_ERROR in
         *'user name not found') return 0 ;;

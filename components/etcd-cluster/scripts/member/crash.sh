@@ -79,14 +79,14 @@ crash_repair_count() {
 }
 
 # crash_report STATUS SECONDS: reports that etcd failed after SECONDS. The first few crashes end the container, so that the
-# kubelet counts them. Like the kubelet, it resets the count after ten minutes without a crash.
+# kubelet counts them. The count restarts after CRASH_RESET_SECONDS without a crash.
 crash_report() {
     local cause count=0 previous='' earlier
     cause=$(crash_cause "$1")
     # Two exits are not crashes: a join that lost a race against another join, and a removed member that stops untidily.
     if [ "$cause" = unknown ] && { [ ! -d "$DATA_DIR/member/wal" ] || grep -qs 'server is stopping' "$STATE_DIR/fatal"; }; then return 0; fi
     # shellcheck disable=SC2034 # `earlier` only absorbs the oldest cause
-    if [ "$2" -lt 600 ] && [ -e "$STATE_DIR/crashes" ]; then read -r count previous earlier <"$STATE_DIR/crashes"; fi
+    if [ "$2" -lt "$CRASH_RESET_SECONDS" ] && [ -e "$STATE_DIR/crashes" ]; then read -r count previous earlier <"$STATE_DIR/crashes"; fi
     file_write "$STATE_DIR/crashes" "$((count + 1)) $cause $previous"
     log_reason "crash-$cause" "$(crash_message "$cause" "$1")"
     if [ "$count" -ge "$VISIBLE_CRASHES" ]; then return 0; fi

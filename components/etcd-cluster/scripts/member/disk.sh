@@ -96,6 +96,6 @@ disk_query_cluster_id() {
         if text_is_number "$decimal"; then printf '%x' "$decimal"; else echo unknown; fi
         return
     fi
-    timeout 3 wget -S -q -O /dev/null "http://$LOCAL_ADDRESS:$PEER_PORT/members" 2>&1 |
+    timeout "$HTTP_SECONDS" wget -S -q -O /dev/null "http://$LOCAL_ADDRESS:$PEER_PORT/members" 2>&1 |
         awk 'tolower($1) == "x-etcd-cluster-id:" { print $2; found = 1 } END { if (!found) print "unknown" }' | tr -d '\r'
 }

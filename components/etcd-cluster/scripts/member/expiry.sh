@@ -27,6 +27,6 @@ expiry_tls_error() {
 # expiry_tls_error_of ORDINAL: prints why this pod rejects that member's certificate, or nothing. It uses the peer port, because a
 # member that never had a leader does not answer clients. Parts of the error that vary, such as the time, are cut off.
 expiry_tls_error_of() {
-    timeout 4 etcdctl --endpoints="$(pod_peer_url "$1")" --dial-timeout=2s --command-timeout=2s member list 2>&1 |
+    timeout "$TLS_CHECK_SECONDS" etcdctl --endpoints="$(pod_peer_url "$1")" --dial-timeout=$((TLS_CHECK_SECONDS / 2))s --command-timeout=$((TLS_CHECK_SECONDS / 2))s member list 2>&1 |
         grep -om 1 'x509: [^"\\:]*' || true
 }

@@ -18,7 +18,6 @@
 PRIVATE_PORT=2377
 PRIVATE_URL=http://$LOCAL_ADDRESS:$PRIVATE_PORT
 INHERITED=''      # the step for which etcd was started on the loopback port
-RESET_INTERVAL_SECONDS=60   # each attempt restarts etcd twice
 
 # inherit_mark STEP: records STEP in the file `inherited`.
 inherit_mark() {
@@ -61,7 +60,7 @@ inherit_restart_for_reset() {
 # inherit_retry: repeats a password reset after which root cannot log in. The Secret may have changed since, or another member may have
 # seen an older Secret. Fails unless an unverified reset is due for another attempt.
 inherit_retry() {
-    [ -e "$DATA_ROOT/inherited" ] && clock_every "$RESET_INTERVAL_SECONDS" reset-password && inherit_restart_for_reset
+    [ -e "$DATA_ROOT/inherited" ] && clock_every "$PASSWORD_RESET_SECONDS" reset-password && inherit_restart_for_reset
 }
 
 # inherit_mark_verified: ends a password reset. From then on, a wrong Secret must not replace the password.

@@ -13,7 +13,7 @@ leadership_transfer() {
     membership_own_members | sort -n >"$SCRATCH_DIR/members.$$"
     # shellcheck disable=SC2046 # one word per ordinal
     serving=$(etcd_serving --ignore-corruption $(membership_ordinals "$LIST"))
-    while read -r i id && ! clock_elapsed "$began" 20; do
+    while read -r i id && ! clock_elapsed "$began" "$TRANSFER_SECONDS"; do
         line=$(membership_by_id "$id")
         if [ "$id" = "$SERVER_ID" ] || ! membership_is_started "$line" || membership_is_learner "$line"; then continue; fi
         if ! text_has_line "$i" "$serving"; then continue; fi

@@ -19,9 +19,6 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 CONSOLE=${CONSOLE:-/proc/1/fd/2}
 if (: >>"$CONSOLE") 2>/dev/null; then exec 2>>"$CONSOLE"; fi
 
-LIMIT=${LIMIT:-145}       # seconds for the whole hook
-TURN=${TURN:-20}          # seconds in which other departing members may remove themselves
-DOUBT=${DOUBT:-60}        # seconds to retry the API server; meanwhile the leader may reach it and remove this member
 HOOK_BEGAN=$(clock_now)
 
 # stop_member: restarts or leaves. The `leaving` flag is written first, so that nothing adds the member again after its removal.
@@ -35,9 +32,9 @@ stop_member() {
     scale_down_leave
 }
 
-# kill_at_deadline PID: stops that process after LIMIT seconds.
+# kill_at_deadline PID: stops that process once the hook has run for PRE_STOP_SECONDS.
 kill_at_deadline() {
-    until clock_elapsed "$HOOK_BEGAN" "$LIMIT"; do sleep 1; done
+    until clock_elapsed "$HOOK_BEGAN" "$PRE_STOP_SECONDS"; do sleep 1; done
     kill "$1"
 }
 

@@ -43,7 +43,7 @@ scale_down_should_leave() {
         else
             why='the StatefulSet is not the one that started this pod'
         fi
-        if clock_elapsed "$HOOK_BEGAN" "$DOUBT" || scale_down_is_removed; then break; fi
+        if clock_elapsed "$HOOK_BEGAN" "$API_RETRY_SECONDS" || scale_down_is_removed; then break; fi
         sleep 1
     done
     log "stopping as a restart, not leaving: $why"
@@ -110,7 +110,7 @@ scale_down_leave() {
 
 # scale_down_has_time_left: whether the preStop hook has time for another attempt to leave.
 scale_down_has_time_left() {
-    ! clock_elapsed "$HOOK_BEGAN" $((LIMIT - 15))
+    ! clock_elapsed "$HOOK_BEGAN" $((PRE_STOP_SECONDS - LAST_ATTEMPT_SECONDS))
 }
 
 # scale_down_take_turn OWN_ID: removes the next surplus member, unless another serving member still has time to remove itself.
@@ -120,7 +120,7 @@ scale_down_take_turn() {
         leadership_transfer
         # Reread the list after the leadership transfer.
         etcd_read_members "$VOTER" || return 0
-    elif [ "$LEAVER_STATE" = serves ] && ! clock_elapsed "$HOOK_BEGAN" "$TURN"; then
+    elif [ "$LEAVER_STATE" = serves ] && ! clock_elapsed "$HOOK_BEGAN" "$LEAVE_TURN_SECONDS"; then
         return 0
     fi
     if ! membership_remove "$VOTER" "$LEAVER_ID"; then
@@ -139,7 +139,7 @@ scale_down_cancel() {
 scale_down_cancel_if_overdue() {
     local since
     since=$(file_read "$STATE_DIR/leaving")
-    if ! clock_elapsed "$since" 240 || ! kube_read_statefulset; then return 0; fi
+    if ! clock_elapsed "$since" "$LEAVING_OVERDUE_SECONDS" || ! kube_read_statefulset; then return 0; fi
     if [ "$STS_LIVE" = yes ] && [ "$ORDINAL" -lt "$STS_REPLICAS" ]; then
         log "this pod was leaving but was never stopped, and is needed (replicas $STS_REPLICAS): starting again"
         rm -f "$STATE_DIR/leaving"
@@ -179,22 +179,22 @@ scale_down_remove_surplus() {
     membership_remove "$LOCAL_CLIENT_URL" "$LEAVER_ID" || log "not removed: $CTL_ERROR"
 }
 
-# scale_down_recently_had_no_surplus: whether a check in the last minute found no surplus member at this replica count. Reading the member
-# list costs a login (0.1 s of CPU), and members rarely become surplus unless the replica count changes.
+# scale_down_recently_had_no_surplus: whether a recent check found no surplus member at this replica count. Members rarely become
+# surplus unless the replica count changes.
 scale_down_recently_had_no_surplus() {
     local at='' replicas=''
     if [ -e "$STATE_DIR/no-surplus" ]; then read -r at replicas <"$STATE_DIR/no-surplus"; fi
-    [ "$replicas" = "$STS_REPLICAS" ] && clock_is_recent "$at" 60
+    [ "$replicas" = "$STS_REPLICAS" ] && clock_is_recent "$at" "$NO_SURPLUS_SECONDS"
 }
 
 # scale_down_grace_is_over SINCE PREVIOUS: whether to stop waiting for the next member, whose state at the last poll was PREVIOUS. A
-# member counts as silent only after two polls. Followers act after a delay, in case the leader cannot log in.
+# member counts as silent only after two polls.
 scale_down_grace_is_over() {
     local grace=0
-    if [ "$IS_LEADER" != 1 ]; then grace=12; fi
+    if [ "$IS_LEADER" != 1 ]; then grace=$FOLLOWER_DELAY_SECONDS; fi
     if [ "$LEAVER_STATE" = silent ]; then
         [ "$2" = "silent $LEAVER_ID" ] && clock_elapsed "$1" "$grace"
     else
-        clock_elapsed "$1" $((grace + 8))
+        clock_elapsed "$1" $((grace + SURPLUS_GRACE_SECONDS))
     fi
 }

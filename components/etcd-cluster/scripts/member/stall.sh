@@ -4,7 +4,6 @@
 #
 # Sets: SCRATCH_DIR STALL_SEEN STUCK
 
-STALL_SECONDS=${STALL_SECONDS:-4}         # without any progress, before a disk counts as hung
 PROC=${PROC:-/proc}
 
 # stall_loop: runs beside etcd. The disk hangs if a thread stays in one uninterruptible sleep while the device completes no write. A
@@ -17,7 +16,7 @@ stall_loop() {
         if ! stall_continues; then
             since=${STUCK:+$(clock_now)}
             stall_end
-        elif clock_elapsed "$since" "$STALL_SECONDS"; then
+        elif clock_elapsed "$since" "$DISK_STALL_SECONDS"; then
             stall_handle
         fi
     done
@@ -59,7 +58,7 @@ stall_writes() {
 # the container, which would only stop reporting the cause.
 stall_handle() {
     local text="NOT READY: the disk of $POD_NAME hangs, and etcd waits for it. See docs/troubleshooting.md, 'A disk hangs'."
-    if etcd_http_get "$LOCAL_METRICS_URL/readyz" 1 >/dev/null; then return 0; fi
+    if etcd_http_get "$LOCAL_METRICS_URL/readyz" "$QUICK_HTTP_SECONDS" >/dev/null; then return 0; fi
     if [ ! -e "$STATE_DIR/stalled" ]; then
         file_write "$STATE_DIR/stalled" "$(printf '%s\n' "$text" 'reason-code: unready-disk')"
         log "$text"

@@ -200,7 +200,7 @@ handle_exit() {
     if [ -e "$STATE_DIR/leaving" ]; then return; fi
     file_write "$STATE_DIR/exited" "$1"
     count_failed_join "$1"
-    if [ "$2" -ge 60 ]; then PAUSE=1; fi
+    if [ "$2" -ge "$STABLE_RUN_SECONDS" ]; then PAUSE=1; fi
     data_prune_quarantine || true
     log_phase waiting
     # inherit_finish has asked for this restart.

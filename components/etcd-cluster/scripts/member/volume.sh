@@ -63,10 +63,10 @@ volume_is_readable() {
 }
 
 # volume_is_writable: whether the volume passes a test write and has space for a WAL segment. Checked before a join, because a
-# joining member takes the only learner slot. A success is cached for ten seconds.
+# joining member takes the only learner slot. A success is cached for WRITE_TEST_SECONDS.
 volume_is_writable() {
     local free
-    if [ -n "${WRITABLE_AT:-}" ] && ! clock_elapsed "$WRITABLE_AT" 10; then return 0; fi
+    if [ -n "${WRITABLE_AT:-}" ] && ! clock_elapsed "$WRITABLE_AT" "$WRITE_TEST_SECONDS"; then return 0; fi
     WRITABLE_AT=''
     if ! volume_test_write 2>"$SCRATCH_DIR/volume-error"; then
         log_reason wait-volume-unusable "WAITING: cannot write to the volume at $DATA_ROOT as user $(id -u) ($(sed -n 1p "$SCRATCH_DIR/volume-error" | cut -c 1-200)); is it full, read-only, or owned by another user? Nothing was changed. $REMOUNT_HINT"

@@ -36,14 +36,14 @@ is_raised() {
 # connection is half closed, so the input stays open for a while. With auth disabled there is no token.
 set_alarm() {
     local token body="{\"action\":\"$1\",\"memberID\":1,\"alarm\":\"NOSPACE\"}"
-    token=$(password_login_json name | timeout 15 wget -q -O - --post-file=/proc/self/fd/0 "$LOCAL_CLIENT_URL/v3/auth/authenticate" |
+    token=$(password_login_json name | timeout "$ALARM_REQUEST_SECONDS" wget -q -O - --post-file=/proc/self/fd/0 "$LOCAL_CLIENT_URL/v3/auth/authenticate" |
         sed -n 's/.*"token": *"\([^"]*\)".*/\1/p')
     {
         printf 'POST /v3/maintenance/alarm HTTP/1.0\r\nContent-Length: %s\r\n' "${#body}"
         if [ -n "$token" ]; then printf 'Authorization: %s\r\n' "$token"; fi
         printf '\r\n%s' "$body"
         sleep 3
-    } | timeout 15 nc "$LOCAL_ADDRESS" "$LOCAL_CLIENT_PORT" >&2
+    } | timeout "$ALARM_REQUEST_SECONDS" nc "$LOCAL_ADDRESS" "$LOCAL_CLIENT_PORT" >&2
 }
 
 main "$@"

@@ -55,12 +55,12 @@ join_is_desired() {
     [ ! -e "$STATE_DIR/leaving" ] && [ "$STS_LIVE" = yes ] && [ "$ORDINAL" -lt "$STS_REPLICAS" ]
 }
 
-# join_volume_is_expanded: waits up to a minute for this PVC, which was created with the original size, to be expanded. After that
+# join_volume_is_expanded: waits for this PVC, which was created with the original size, to be expanded. After JOIN_EXPANSION_SECONDS
 # the join is tried anyway, because the data may fit.
 join_volume_is_expanded() {
     if pvc_expand "$ORDINAL"; then
         rm -f "$STATE_DIR/growing"
-    elif ! clock_elapsed "$(clock_first_seen "$STATE_DIR/growing")" 60; then
+    elif ! clock_elapsed "$(clock_first_seen "$STATE_DIR/growing")" "$JOIN_EXPANSION_SECONDS"; then
         log_reason wait-expansion "WAITING to join: $EXPANSION_STATUS"
         return 1
     fi

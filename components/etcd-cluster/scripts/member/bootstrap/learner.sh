@@ -3,7 +3,7 @@
 #
 # Sets: no globals
 
-# learner_slot_is_free ID: whether LIST has no learner other than ID. It removes a learner whose pod has been silent for a minute.
+# learner_slot_is_free ID: whether LIST has no learner other than ID. It removes a learner whose pod stays silent.
 # That is always safe, because a learner has no vote, and the pod joins again when it returns.
 learner_slot_is_free() {
     local line id i since
@@ -18,7 +18,7 @@ learner_slot_is_free() {
     fi
     since=$(clock_first_seen "$STATE_DIR/silent-learner" "$id")
     log_reason queued "waiting for a turn to join: learner $id of $SET_NAME-$i holds the learner slot and does not answer; it is removed after a minute of silence"
-    if clock_elapsed "$since" 60; then
+    if clock_elapsed "$since" "$SILENT_LEARNER_SECONDS"; then
         membership_remove "$VOTER" "$id" || log "not removed: $CTL_ERROR"
         rm -f "$STATE_DIR/silent-learner"
     fi

@@ -16,7 +16,7 @@ cpu_ticks() {
     awk '{ print $14 + $15 }' "/proc/$1/stat" 2>/dev/null
 }
 
-# is_hung: whether a starting etcd has used almost no CPU for five minutes. Replaying a WAL uses plenty, however long it takes.
+# is_hung: whether a starting etcd has used almost no CPU for IDLE_START_SECONDS.
 is_hung() {
     local pid ticks since='' before='' used=''
     # Not every busybox supports pidof -s.
@@ -26,21 +26,21 @@ is_hung() {
     if ! text_is_number "$ticks"; then return 1; fi
     if [ -e "$STATE_DIR/starting" ]; then read -r since before used <"$STATE_DIR/starting"; fi
     if [ "$before" = "$pid" ] && text_is_number "$used" && [ "$ticks" -ge "$used" ] && [ $((ticks - used)) -lt 10 ] && clock_is_valid "$since"; then
-        clock_elapsed "$since" 300
+        clock_elapsed "$since" "$IDLE_START_SECONDS"
         return
     fi
     file_write "$STATE_DIR/starting" "$(clock_now) $pid $ticks"
     return 1
 }
 
-# is_rebuilding: whether etcd is defragmenting or applying a snapshot from the leader, for at most ten minutes. Meanwhile it
-# serves only metrics.
+# is_rebuilding: whether etcd is defragmenting or applying a snapshot from the leader, for at most REBUILD_SECONDS. Meanwhile
+# etcd serves only metrics.
 is_rebuilding() {
     if ! etcd_http_get "$LOCAL_METRICS_URL/metrics" | grep -qE '^(etcd_disk_defrag_inflight|etcd_server_snapshot_apply_in_progress_total) 1$'; then
         rm -f "$STATE_DIR/rebuilding"
         return 1
     fi
-    if clock_elapsed "$(clock_first_seen "$STATE_DIR/rebuilding")" 600; then return 1; fi
+    if clock_elapsed "$(clock_first_seen "$STATE_DIR/rebuilding")" "$REBUILD_SECONDS"; then return 1; fi
 }
 
 # memory_hint: prints a cause if etcd is close to its memory limit. There it may stall for minutes before the kernel kills it.
@@ -57,12 +57,12 @@ main() {
     case $(file_read "$STATE_DIR/phase") in
         starting)
             if is_hung; then
-                echo 'etcd hangs at startup: it has been idle for 300 s'
+                echo "etcd hangs at startup: it has been idle for $IDLE_START_SECONDS s"
                 exit 1
             fi
             ;;
         running)
-            if timeout 4 wget -q -O /dev/null "$LOCAL_METRICS_URL/livez" 2>/dev/null; then
+            if timeout "$LIVEZ_SECONDS" wget -q -O /dev/null "$LOCAL_METRICS_URL/livez" 2>/dev/null; then
                 if [ -e "$STATE_DIR/rebuilding" ]; then rm -f "$STATE_DIR/rebuilding"; fi
             elif ! is_rebuilding; then
                 echo "etcd's /livez does not answer$(memory_hint)"

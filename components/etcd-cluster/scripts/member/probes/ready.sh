@@ -11,19 +11,19 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/pod.sh"
 . "$SCRIPTS_DIR/member/expiry.sh"
 
-# answers SECONDS PATH: whether that local health endpoint succeeds within SECONDS.
+# answers PATH [SECONDS]: whether that local health endpoint succeeds within SECONDS (default QUICK_HTTP_SECONDS).
 answers() {
-    timeout "$1" wget -q -O /dev/null "$LOCAL_METRICS_URL/$2" 2>/dev/null
+    timeout "${2:-$QUICK_HTTP_SECONDS}" wget -q -O /dev/null "$LOCAL_METRICS_URL/$1" 2>/dev/null
 }
 
 # has_corrupt_alarm, has_full_alarm: whether etcd has raised alarm CORRUPT, or alarm NOSPACE. They need no login. busybox wget hides the
 # body of an error response, so each also sends a request that the alarm does not affect.
 has_corrupt_alarm() {
-    answers 1 livez && ! answers 1 readyz/data_corruption
+    answers livez && ! answers readyz/data_corruption
 }
 has_full_alarm() {
     local health='health?serializable=true'
-    ! answers 1 "$health" && answers 1 "$health&"'exclude=NOSPACE' && ! answers 1 "$health"
+    ! answers "$health" && answers "$health&"'exclude=NOSPACE' && ! answers "$health"
 }
 
 # warnings: prints problems that do not stop the pod from serving, or nothing.
@@ -53,9 +53,8 @@ main() {
         exit 1
     fi
     began=$(clock_now)
-    if ! answers 7 readyz; then
-        # Skip further requests to a slow etcd: the kubelet waits only eight seconds.
-        if ! clock_elapsed "$began" 4 && has_corrupt_alarm; then
+    if ! answers readyz "$READYZ_SECONDS"; then
+        if ! clock_elapsed "$began" "$SLOW_READYZ_SECONDS" && has_corrupt_alarm; then
             echo "alarm CORRUPT: members have inconsistent data, and writes are refused. etcd-cluster doctor finds the wrong one. See docs/troubleshooting.md, 'Alarm CORRUPT'."
         else
             echo "etcd's /readyz fails: no leader, or too slow to answer. $(current_status)"
@@ -63,7 +62,7 @@ main() {
         exit 1
     fi
     # One failed probe creates a pod event; only two in a row make the pod unready.
-    if clock_elapsed "$began" 4 || ! clock_every 60 alarm; then return 0; fi
+    if clock_elapsed "$began" "$SLOW_READYZ_SECONDS" || ! clock_every 60 alarm; then return 0; fi
     text=$(warnings)
     if [ -n "$text" ]; then
         printf '%s\n' "$text"

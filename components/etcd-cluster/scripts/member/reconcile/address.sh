@@ -3,12 +3,11 @@
 #
 # Sets: CHECKING_SINCE REACHABLE REACHED_SINCE VOTER
 
-CONFIRM_SECONDS=${CONFIRM_SECONDS:-3}     # longer than a peer's dial timeout
 REACHABLE=no CHECKING_SINCE='' REACHED_SINCE=''
 
 # address_is_reachable: whether every responding peer has connected to this member by name; success is remembered. DNS caches keep
 # a pod's previous address for up to 30 s. Until then the member works over connections that it opened itself, but two such
-# members cannot talk to each other, so it must not be Ready. A failure that lasts 45 s is not caused by a cache.
+# members cannot talk to each other, so it must not be Ready.
 address_is_reachable() {
     if [ "$REACHABLE" = yes ]; then return 0; fi
     if [ -n "$(pod_other_ordinals "${STS_REPLICAS:-5}" | text_filter_parallel address_peer_cannot_reach_us)" ]; then
@@ -20,10 +19,10 @@ address_is_reachable() {
     CHECKING_SINCE=${CHECKING_SINCE:-$(clock_now)}
     if ! clock_elapsed "$REACHED_SINCE" "$CONFIRM_SECONDS"; then
         if [ ! -e "$STATE_DIR/reconnecting" ]; then
-            if clock_elapsed "$CHECKING_SINCE" 45; then address_reconnect; fi
+            if clock_elapsed "$CHECKING_SINCE" "$DNS_CACHE_SECONDS"; then address_reconnect; fi
             return 1
         fi
-        if ! clock_elapsed "$CHECKING_SINCE" 10; then return 1; fi
+        if ! clock_elapsed "$CHECKING_SINCE" "$RECONNECT_SECONDS"; then return 1; fi
         log "a member still cannot reach $POD_NAME by name; continuing anyway. Check DNS and the NetworkPolicies for port $PEER_PORT."
     fi
     rm -f "$STATE_DIR/reconnecting"

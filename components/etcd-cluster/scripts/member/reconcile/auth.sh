@@ -91,8 +91,7 @@ auth_kept_volumes_hint() {
 
 # auth_anonymous_read: prints allowed, refused or unknown.
 auth_anonymous_read() {
-    if timeout 9 etcdctl --endpoints="$LOCAL_CLIENT_URL" --dial-timeout=2s --command-timeout=5s \
-        get --limit=1 --keys-only / >/dev/null 2>"$SCRATCH_DIR/ctl-error.$$"; then
+    if etcd_ctl_anonymous "$LOCAL_CLIENT_URL" get --limit=1 --keys-only /; then
         echo allowed
     else
         case $(etcd_ctl_error) in
@@ -154,7 +153,7 @@ auth_set_password() {
         umask 077
         password_login_json name >"$body"
     )
-    timeout 5 wget -q -O /dev/null --post-file="$body" "$LOCAL_CLIENT_URL/v3/auth/user/$1" 2>"$SCRATCH_DIR/ctl-error.$$" || result=1
+    timeout "$GATEWAY_SECONDS" wget -q -O /dev/null --post-file="$body" "$LOCAL_CLIENT_URL/v3/auth/user/$1" 2>"$SCRATCH_DIR/ctl-error.$$" || result=1
     rm -f "$body"
     if [ "$result" = 1 ]; then
         log_reason unready-password-unusable "NOT READY: etcd has not accepted the root password yet ($(etcd_ctl_error))."

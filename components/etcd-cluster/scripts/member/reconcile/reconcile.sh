@@ -92,12 +92,12 @@ reconcile_stuck_learner() {
 # reconcile_poll: reads the ConfigMap and the StatefulSet when due: at least twice per veto period, and more often while a member
 # is missing or has recently become surplus. While all members are connected, a departing member removes itself.
 reconcile_poll() {
-    local pause=$((VETO_SECONDS * 2 / 5)) since rest
+    local pause="$VETO_POLL_SECONDS" since rest
     CLUSTER_STATE_SEEN=no
     STS_SEEN=no
     if [ -e "$STATE_DIR/surplus" ]; then
         read -r since rest <"$STATE_DIR/surplus"
-        if clock_elapsed "$since" 90; then pause=10; else pause=2; fi
+        if clock_elapsed "$since" "$SURPLUS_FAST_POLL_SECONDS"; then pause=10; else pause=2; fi
     elif [ "$pause" -gt 5 ] && [ "$IS_LEADER" = 1 ] && reconcile_peer_is_missing; then
         pause=5
     fi

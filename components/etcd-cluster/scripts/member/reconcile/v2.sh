@@ -26,7 +26,7 @@ v2_request() {
     ANSWER=$(
         printf '%s %s HTTP/1.1\nHost: etcd\nConnection: close\nContent-Type: application/json\n%sContent-Length: %s\n\n%s' \
             "$1" "$2" "$login" "$(printf %s "${4:-}" | wc -c)" "${4:-}" |
-            timeout 5 nc "$LOCAL_ADDRESS" "$LOCAL_CLIENT_PORT" 2>/dev/null
+            timeout "$GATEWAY_SECONDS" nc "$LOCAL_ADDRESS" "$LOCAL_CLIENT_PORT" 2>/dev/null
     ) || ANSWER=''
     CODE=${ANSWER#* }
     CODE=${CODE%% *}
@@ -103,7 +103,7 @@ v2_publish() {
 v2_content() {
     local text
     # shellcheck disable=SC3045 # busybox supports ulimit -d
-    if text=$(ulimit -d 262144 && GOGC=20 timeout 20 etcdutl check v2store --data-dir="$DATA_DIR" 2>&1); then
+    if text=$(ulimit -d 262144 && GOGC=20 timeout "$V2_CHECK_SECONDS" etcdutl check v2store --data-dir="$DATA_DIR" 2>&1); then
         echo none
         return
     fi

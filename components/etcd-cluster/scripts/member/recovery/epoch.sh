@@ -2,7 +2,7 @@
 # Detects a volume rollback: a volume restored from an older copy, under the same member ID. Such a member has forgotten writes
 # that it acknowledged, so its vote could lose them.
 #
-# The epoch is a counter on the volume. It is incremented before each start of etcd, after each clean stop and every ten minutes,
+# The epoch is a counter on the volume. It is incremented before each start of etcd, after each clean stop and every EPOCH_SECONDS,
 # always past the value in the cluster-state ConfigMap, and is published there only afterwards. So only a volume that was rolled
 # back can be behind the ConfigMap, and fence.sh keeps etcd from starting on it. The rollback is also recorded on the volume, so
 # that losing or restoring the ConfigMap does not lift the fence. If the API server is unreachable, a volume without that record
@@ -35,10 +35,10 @@ epoch_publish() {
     if cluster_state_set "epoch-$ORDINAL" "$line"; then file_write "$STATE_DIR/epoch-published" "$line"; fi
 }
 
-# epoch_reconcile: increments the epoch every ten minutes, and whenever the ConfigMap has a different one because it was recreated
+# epoch_reconcile: increments the epoch every EPOCH_SECONDS, and whenever the ConfigMap has a different one because it was recreated
 # or restored. Publishes it soon afterwards.
 epoch_reconcile() {
-    if { clock_every 600 raise-epoch || { [ "$CLUSTER_STATE_SEEN" = yes ] && [ "$(epoch_last_seen)" != "$(epoch_on_volume)" ]; }; } && [ -e "$STATE_DIR/epoch-published" ]; then
+    if { clock_every "$EPOCH_SECONDS" raise-epoch || { [ "$CLUSTER_STATE_SEEN" = yes ] && [ "$(epoch_last_seen)" != "$(epoch_on_volume)" ]; }; } && [ -e "$STATE_DIR/epoch-published" ]; then
         epoch_increment || return 0
     fi
     if [ ! -e "$STATE_DIR/epoch-published" ] && clock_every 5 publish-epoch; then epoch_publish || true; fi

@@ -12,7 +12,7 @@
 #   every ordinal serves in our generation, or the leader saw the    the ConfigMap is wrong: the leader rewrites it
 #     ConfigMap agree too recently for a recovery to have happened
 #   Pulumi's request, which no pod can write, names it too           fence: stop etcd, keep the data
-#   none of these, for 30 seconds                                    fence
+#   none of these, for MISMATCH_SECONDS                              fence
 #
 # Sets: no globals
 
@@ -119,7 +119,7 @@ generation_has_all_members() {
 # generation_recently_confirmed: whether the ConfigMap agreed with this member so recently that no veto period can have passed.
 generation_recently_confirmed() {
     file_first_line "$STATE_DIR/cluster-state-agreed"
-    clock_is_recent "$LINE" $((VETO_SECONDS * 3 / 4))
+    clock_is_recent "$LINE" "$AGREEMENT_SECONDS"
 }
 
 # generation_reconcile: applies the table in this file's header on a member that has a leader. Succeeds when the generations match.
@@ -141,7 +141,7 @@ generation_reconcile() {
         generation_publish || kube_is_conflict || log "ConfigMap not updated: $KUBE_ERROR"
         return 1
     fi
-    if generation_matches_request || clock_elapsed "$(clock_first_seen "$STATE_DIR/mismatch-since")" $((VETO_SECONDS / 2)); then
+    if generation_matches_request || clock_elapsed "$(clock_first_seen "$STATE_DIR/mismatch-since")" "$MISMATCH_SECONDS"; then
         generation_stop_etcd
     else
         log_reason unready-generation "NOT READY: ConfigMap $CLUSTER_STATE_NAME says that the cluster was recovered from another member's disk; $POD_NAME is checking with the other members"

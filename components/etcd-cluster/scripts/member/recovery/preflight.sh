@@ -9,7 +9,7 @@ preflight_recovery() {
     local obstacle
     if ! cluster_state_read_with_statefulset; then
         # No member can veto while the API server is down, so the veto period restarts. An occasional failure is tolerated.
-        if clock_elapsed "$(clock_first_seen "$STATE_DIR/unread-since")" $((VETO_SECONDS / 4)); then rm -f "$STATE_DIR/recovery-since"; fi
+        if clock_elapsed "$(clock_first_seen "$STATE_DIR/unread-since")" "$VETO_OUTAGE_SECONDS"; then rm -f "$STATE_DIR/recovery-since"; fi
         return 1
     fi
     rm -f "$STATE_DIR/unread-since"

@@ -2,7 +2,7 @@
 # The veto that prevents a recovery while a quorum is alive.
 #
 # A request (lib/request.sh) is carried out once, and only if no quorum answers and none has vetoed it in the cluster-state
-# ConfigMap for a minute. The veto goes through the API server because the two sides may be unable to reach each other. A request
+# ConfigMap for VETO_SECONDS. The veto goes through the API server because the two sides may be unable to reach each other. A request
 # that predates the ConfigMap is left over from an earlier cluster and is refused; see bootstrap_init_cluster_state.
 #
 # Sets: no globals
