@@ -92,7 +92,7 @@ describe("the backup before a change", () => {
             FAILED_BEFORE=0 TRIES=1 JOB_FAILED=1 JOB_DONE=no
             read_job() { :; }; read_results() { :; }; are_enough_ready() { echo yes; }
             yield_to_volume_job() { echo yield; JOB_DONE=yes; }
-            finish() { echo finish; }; fail() { echo "fail $1"; exit 1; }
+            allow_change() { echo finish; }; exit_without_backup() { echo "fail $1"; exit 1; }
             follow`);
         assert.deepEqual([status, out], [0, ["yield", "finish"]]);
     });
@@ -100,7 +100,7 @@ describe("the backup before a change", () => {
     it("pauses until the volume is writable, or fails if that takes too long", () => {
         const pause = (isLate: string) =>
             gate(NEW).run(`
-                suspend_job() { echo suspend; }; resume() { echo resume; }; fail() { echo "fail $1"; exit; }
+                suspend_job() { echo suspend; }; resume() { echo resume; }; exit_without_backup() { echo "fail $1"; exit; }
                 event_report_status() { :; }; clock_elapsed() { ${isLate}; }
                 kube() { [ -e "$STATE_DIR/slept" ] && echo true; }; sleep() { echo sleep; : >"$STATE_DIR/slept"; }
                 yield_to_volume_job`).out;

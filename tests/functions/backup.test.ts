@@ -159,7 +159,7 @@ describe("the publish step", () => {
         const shell = new Shell(["backup/publish"]);
         const env = { WORK_DIR: shell.folder, DESTINATION: "/backup", TERMINATION_LOG: `${shell.folder}/verdict` };
         const { status, out } = shell.with(env).run(`
-            step_begin() { :; }; store_open() { :; }; write_manifest() { :; }; results_record_success() { echo verified; }
+            step_begin() { :; }; store_open() { :; }; upload_manifest() { :; }; results_record_success() { echo verified; }
             facts_get() { echo same; }
             apply_retention() { STORE_ERROR=denied; return 1; }
             results_record_failure() { echo "$1: $2"; }

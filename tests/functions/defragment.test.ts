@@ -74,7 +74,7 @@ describe("the next database to defragment", () => {
 describe("a persistent alarm NOSPACE", () => {
     const disarm = (database: Database) =>
         shellWith([{ ...LEADER, quota: 600 * MB, total: 590 * MB, ...database }])
-            .run('fail() { echo "$1: $2"; exit; }\nquery_etcd() { :; }\ndisarm_alarm')
+            .run('fail_run() { echo "$1: $2"; exit; }\nquery_etcd() { :; }\ndisarm_alarm')
             .out.join();
 
     it("is attributed either to live data or to a volume too small for defragmentation", () => {

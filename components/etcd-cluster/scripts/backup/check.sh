@@ -23,9 +23,10 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 # `pulumi up` is waiting for the result, so an endpoint that does not answer must fail sooner than in a backup.
 STORE_RETRIES=${STORE_RETRIES:-2} STORE_PAUSE=${STORE_PAUSE:-10} STORE_SECONDS=60
 HINT="Run pulumi up again after the fix, or set backup.check to off. See docs/backups.md, 'When the check of the store fails'"
+FAILURE_RECORDER=emit_failure
 
-# results_record_failure CAUSE TEXT: overrides lib/results.sh, because no backup has failed.
-results_record_failure() {
+# emit_failure CAUSE TEXT: reports the failure as an event, and not in the backup results, because no backup has failed.
+emit_failure() {
     event_emit Warning Failed "the members are not affected, but the new backup settings do not work: ${2%.}. $HINT"
 }
 

@@ -39,7 +39,7 @@ main() {
     await_statefulset
     why=$(backup_reason)
     if [ -z "$why" ]; then
-        finish 'this change needs no backup'
+        allow_change 'this change needs no backup'
         return
     fi
     log_status "taking a backup first because $why"
@@ -59,7 +59,7 @@ await_statefulset() {
                 return
                 ;;
         esac
-        if clock_elapsed "$started" "$ANSWER_SECONDS"; then fail "cannot read the StatefulSet: $KUBE_ERROR"; fi
+        if clock_elapsed "$started" "$ANSWER_SECONDS"; then exit_without_backup "cannot read the StatefulSet: $KUBE_ERROR"; fi
         sleep 1
     done
 }
@@ -90,7 +90,7 @@ resume() {
     local started
     started=$(clock_now)
     until read_job && clear_results && kube patch job "$BACKUP_JOB" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":false}}' >/dev/null; do
-        if clock_elapsed "$started" "$ANSWER_SECONDS"; then fail "cannot start the backup Job: $KUBE_ERROR"; fi
+        if clock_elapsed "$started" "$ANSWER_SECONDS"; then exit_without_backup "cannot start the backup Job: $KUBE_ERROR"; fi
         sleep 1
     done
     FAILED_BEFORE=$JOB_FAILED
@@ -145,7 +145,7 @@ follow() {
             # Suspending the Job would stop its pod, so the gate waits until the Job is done. A verified backup counts even if retention
             # then fails, except for a rollback, where the recorded backup may belong to an earlier attempt.
             if [ "$JOB_DONE" = yes ] || { [ -z "${ROLLBACK:-}" ] && [ "$(result proven-run)" = "$BACKUP_UID" ] && [ "$JOB_FAILED" -gt "$FAILED_BEFORE" ]; }; then
-                finish "backup $(result proven) is verified; the change can proceed"
+                allow_change "backup $(result proven) is verified; the change can proceed"
                 return
             fi
             if is_volume_new; then
@@ -162,8 +162,8 @@ follow() {
                 esac
             fi
             if [ $((JOB_FAILED - FAILED_BEFORE)) -ge "$TRIES" ]; then
-                if [ "$(result failed-run)" = "$BACKUP_UID" ]; then fail "$(result failed)"; fi
-                fail "the backup pods failed without a message; see kubectl describe job $BACKUP_JOB"
+                if [ "$(result failed-run)" = "$BACKUP_UID" ]; then exit_without_backup "$(result failed)"; fi
+                exit_without_backup "the backup pods failed without a message; see kubectl describe job $BACKUP_JOB"
             fi
             step=$(result running)
             if [ "${step%% *}" = "$BACKUP_UID" ]; then
@@ -172,12 +172,12 @@ follow() {
             elif [ "$has_started" = yes ]; then
                 log_status 'waiting: the backup before this change is running, and so is another backup'
             elif clock_elapsed "$started" "$limit"; then
-                fail "the backup pod did not start within $limit s: $(pod_problem)"
+                exit_without_backup "the backup pod did not start within $limit s: $(pod_problem)"
             else
                 log_status "waiting: the pod for the backup before this change has not started: $(pod_problem)"
             fi
         fi
-        if clock_elapsed "$started" "$LONGEST"; then fail "the backup did not finish within $LONGEST s"; fi
+        if clock_elapsed "$started" "$LONGEST"; then exit_without_backup "the backup did not finish within $LONGEST s"; fi
         event_report_status
         sleep 1
     done
@@ -198,7 +198,7 @@ yield_to_volume_job() {
     suspend_job
     log_status "waiting: Job $VOLUME_JOB is making the new volume writable"
     until [ "$(kube get job "$VOLUME_JOB" -o 'jsonpath={.spec.suspend}')" = true ]; do
-        if clock_elapsed "$started" "$BEGIN_SECONDS"; then fail "$(result failed)"; fi
+        if clock_elapsed "$started" "$BEGIN_SECONDS"; then exit_without_backup "$(result failed)"; fi
         event_report_status
         sleep 1
     done
@@ -223,8 +223,8 @@ suspend_job() {
     kube patch job "$BACKUP_JOB" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":true}}' >/dev/null || log "cannot suspend Job $BACKUP_JOB again: $KUBE_ERROR"
 }
 
-# finish TEXT: lets the change proceed.
-finish() {
+# allow_change TEXT: lets the change proceed.
+allow_change() {
     log_status "$1"
     event_report_status
     suspend_job
@@ -234,11 +234,11 @@ finish() {
 # warn TEXT: lets the change proceed, with a warning event.
 warn() {
     event_emit Warning Unprotected "$1"
-    finish "$1"
+    allow_change "$1"
 }
 
-# fail WHY: exits without a backup.
-fail() {
+# exit_without_backup WHY: fails the Job, or with BEFORE_CHANGE=try lets the change proceed with a warning.
+exit_without_backup() {
     local text
     if [ -n "${ROLLBACK:-}" ]; then
         printf '%s\n' "$1" >"$TERMINATION_LOG"

@@ -37,16 +37,12 @@ CONFIRMATION=${CONFIRMATION:-}            # confirmRollback: BACKUP_NAME@CLUSTER
 WAIT_SECONDS=${WAIT_SECONDS:-600}         # seconds to wait for the API server, fetch.sh or the member
 OUTCOME_SECONDS=${OUTCOME_SECONDS:-300}   # timeout for the recovery; the rollout then keeps waiting
 CLIENT_SECONDS=${CLIENT_SECONDS:-1800}    # timeout for fetch.sh and prepare.sh
+FAILURE_RECORDER=true                     # a failed restore must not raise a backup alert
 env_use_state_dir "$STATE_DIR/place"      # the containers have separate PID namespaces, so $$ is not unique
 
 UNTOUCHED='Nothing was changed'
 UNFINISHED='An update has not finished. Run pulumi up, and then restore again. If you have set recoverFrom and recoverSnapshot, unset them first'
 ROLLBACK_BEGUN='The rollback has begun, and the safety backup has the previous data'
-
-# results_record_failure: overrides lib/results.sh, because a failed restore must not raise a backup alert.
-results_record_failure() {
-    :
-}
 
 # main: places the backup and waits until the member has used it.
 main() {

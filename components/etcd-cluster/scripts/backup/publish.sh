@@ -30,7 +30,7 @@ main() {
         step_fail unproven "$name was not verified, so it gets no manifest. $FAILURE_HINT"
     fi
     store_open
-    write_manifest "$name"
+    upload_manifest "$name"
     path=$(store_directory)/$(step_backup_file)
     log "backup $path: revision $(facts_get revision), $(facts_get size) bytes, verified"
     results_record_success "$path"
@@ -43,9 +43,9 @@ main() {
     event_emit_result Normal BackupProven "$path was verified: a test restore matches the live members"
 }
 
-# write_manifest NAME: uploads the manifest and reads it back. Also checks that the snapshot still exists: another run, whose
+# upload_manifest NAME: uploads the manifest and reads it back. Also checks that the snapshot still exists: another run, whose
 # clock is hours ahead, may have deleted it as abandoned.
-write_manifest() {
+upload_manifest() {
     if ! space_put "$WORK_DIR/manifest.json" "$1.json"; then
         step_fail publish "cannot upload the manifest of $1 to $(store_directory): $STORE_ERROR. The backup is incomplete. $FAILURE_HINT"
     fi

@@ -28,8 +28,8 @@ main() {
     exec httpd -f -p "$METRICS_PORT" -h "$WWW"
 }
 
-# result KEY: prints one value of the results ConfigMap, or nothing.
-result() {
+# mounted_result KEY: prints one value of the results ConfigMap, or nothing.
+mounted_result() {
     file_read "$RESULTS_DIR/$1"
 }
 
@@ -43,16 +43,16 @@ metric() {
 # metrics: prints all metrics. A timestamp of 0 means never, so that a cluster without any backup is visible.
 metrics() {
     local verified failed cause
-    verified=$(result proven-time)
-    failed=$(result failed-time)
-    cause=$(result failed)
+    verified=$(mounted_result proven-time)
+    failed=$(mounted_result failed-time)
+    cause=$(mounted_result failed)
     metric etcd_backup_last_success_timestamp_seconds "${verified:-0}" 'When the snapshot of the newest verified backup was taken; 0 if there is none.'
     metric etcd_backup_last_failure_timestamp_seconds "${failed:-0}" 'When a backup last failed; 0 if none has failed.'
     if [ -n "$cause" ]; then
         metric etcd_backup_last_failure_info 1 'Cause of the last failure; see docs/backups.md.' ",cause=\"${cause%%:*}\""
     fi
-    metric etcd_backup_size_bytes "$(result proven-size)" 'Size of the newest verified backup.'
-    metric etcd_backup_revision "$(result proven-revision)" 'etcd revision of the newest verified backup.'
+    metric etcd_backup_size_bytes "$(mounted_result proven-size)" 'Size of the newest verified backup.'
+    metric etcd_backup_revision "$(mounted_result proven-revision)" 'etcd revision of the newest verified backup.'
     metric etcd_backup_schedule_seconds "${SCHEDULE_SECONDS:-}" 'Longest interval between two scheduled backups.'
     metric process_start_time_seconds "${STARTED:-}" 'When this metrics server started.'
 }

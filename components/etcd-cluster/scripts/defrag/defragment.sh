@@ -38,7 +38,7 @@ main() {
     trap 'exit 143' TERM INT
     TRANSFERS=0 SINCE='' DONE='' FULL=''
     if ! databases_read; then
-        finish "nothing was defragmented: $WHY. The next run will check again"
+        write_summary "nothing was defragmented: $WHY. The next run will check again"
         return
     fi
     if databases_has_alarm NOSPACE; then compact_history; fi
@@ -47,18 +47,18 @@ main() {
         await_healthy
     done
     if databases_has_alarm NOSPACE; then disarm_alarm; fi
-    finish "${DONE:-no database needs defragmentation}"
+    write_summary "${DONE:-no database needs defragmentation}"
 }
 
 # compact_history: discards all but the current revision, unless auto-compaction is off.
 compact_history() {
     if [ "$COMPACTION" = off ]; then return 0; fi
-    databases_read_revision || fail compaction "cannot read the revision from $VOTER: $CTL_ERROR. Nothing was changed"
+    databases_read_revision || fail_run compaction "cannot read the revision from $VOTER: $CTL_ERROR. Nothing was changed"
     log "alarm NOSPACE: compacting history up to revision $REVISION"
     if ! query_etcd "$LONGEST" "$VOTER" compact --physical "$REVISION" >/dev/null; then
         case $CTL_ERROR in
             *'has been compacted'*) ;;
-            *) fail compaction "cannot compact the history: $CTL_ERROR. Nothing else was changed" ;;
+            *) fail_run compaction "cannot compact the history: $CTL_ERROR. Nothing else was changed" ;;
         esac
         return 0
     fi
@@ -75,7 +75,7 @@ transfer_leadership() {
         if [ "$ordinal" != "$CANDIDATE" ]; then echo "$id"; fi
     done | tail -n 1)
     if [ "$TRANSFERS" -ge 3 ] || ! query_etcd 10 "$(pod_client_url "$CANDIDATE")" move-leader "$id" >/dev/null; then
-        fail leader "$SET_NAME-$CANDIDATE is still the leader, so it was not defragmented: ${CTL_ERROR:-leadership kept returning to it}"
+        fail_run leader "$SET_NAME-$CANDIDATE is still the leader, so it was not defragmented: ${CTL_ERROR:-leadership kept returning to it}"
     fi
     TRANSFERS=$((TRANSFERS + 1))
     log "$SET_NAME-$CANDIDATE has transferred leadership"
@@ -86,7 +86,7 @@ defragment() {
     local renewal code=0
     if ! lock_take; then
         log_status "waiting: $KUBE_ERROR"
-        if clock_elapsed "$(clock_first_seen "$STATE_DIR/blocked-since" "$CANDIDATE")" "$CATCH_UP_SECONDS"; then fail unhealthy "$KUBE_ERROR. The next run will check again"; fi
+        if clock_elapsed "$(clock_first_seen "$STATE_DIR/blocked-since" "$CANDIDATE")" "$CATCH_UP_SECONDS"; then fail_run unhealthy "$KUBE_ERROR. The next run will check again"; fi
         sleep 2
         return
     fi
@@ -97,7 +97,7 @@ defragment() {
     kill "$renewal" 2>/dev/null || true
     lock_rewrite ''
     if [ "$code" != 0 ]; then
-        fail defragment "$SET_NAME-$CANDIDATE was not defragmented: $CTL_ERROR. Its data is unchanged, and the remaining members were skipped"
+        fail_run defragment "$SET_NAME-$CANDIDATE was not defragmented: $CTL_ERROR. Its data is unchanged, and the remaining members were skipped"
     fi
     add_to_summary "defragmented $SET_NAME-$CANDIDATE (was $((TOTAL / 1000000)) MB, $((USED / 1000000)) MB in use)"
     FULL=$(printf '%s' "$FULL" | sed "s/ $CANDIDATE / /")
@@ -117,7 +117,7 @@ await_healthy() {
     began=$(clock_now)
     until databases_read && { [ -z "$SINCE" ] || clock_elapsed "$SINCE" "$PAUSE"; }; do
         if clock_elapsed "$began" "$CATCH_UP_SECONDS"; then
-            fail unhealthy "$WHY (waited $CATCH_UP_SECONDS s). The remaining members were skipped. The next run will check again"
+            fail_run unhealthy "$WHY (waited $CATCH_UP_SECONDS s). The remaining members were skipped. The next run will check again"
         fi
         sleep 1
     done
@@ -128,13 +128,13 @@ disarm_alarm() {
     local full
     full=$(databases_without_free_space)
     if [ -n "$full" ]; then
-        fail room "writes are still refused: there is not enough free volume space to defragment $full. No data was lost. Raise storageSize. See docs/troubleshooting.md, 'The database is full'."
+        fail_run room "writes are still refused: there is not enough free volume space to defragment $full. No data was lost. Raise storageSize. See docs/troubleshooting.md, 'The database is full'."
     fi
     full=$(databases_near_quota)
     if [ -n "$full" ]; then
-        fail full "writes are still refused: live data, not history, fills the quota ($full). No data was lost. Delete keys or raise quotaBackendBytes. See docs/troubleshooting.md, 'The database is full'."
+        fail_run full "writes are still refused: live data, not history, fills the quota ($full). No data was lost. Delete keys or raise quotaBackendBytes. See docs/troubleshooting.md, 'The database is full'."
     fi
-    query_etcd 10 "$VOTER" alarm disarm >/dev/null || fail alarm "cannot disarm alarm NOSPACE: $CTL_ERROR"
+    query_etcd 10 "$VOTER" alarm disarm >/dev/null || fail_run alarm "cannot disarm alarm NOSPACE: $CTL_ERROR"
     add_to_summary 'alarm NOSPACE was disarmed, and writes are accepted again'
 }
 
@@ -143,15 +143,15 @@ add_to_summary() {
     if [ -n "$DONE" ]; then DONE="$DONE; $1"; else DONE=$1; fi
 }
 
-# finish TEXT: logs the final message and writes it as the termination message.
-finish() {
+# write_summary TEXT: logs the final message and writes it as the termination message.
+write_summary() {
     log "$1"
     printf '%s\n' "$1" >"$TERMINATION_LOG" || true
 }
 
-# fail CAUSE TEXT: ends the run with a Warning event. CAUSE is one word.
-fail() {
-    finish "$1: $2"
+# fail_run CAUSE TEXT: ends the run with a Warning event. CAUSE is one word.
+fail_run() {
+    write_summary "$1: $2"
     event_emit_result Warning DefragmentationFailed "$1: $2"
     exit 1
 }

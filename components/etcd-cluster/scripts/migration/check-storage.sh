@@ -32,17 +32,17 @@ main() {
     local why
     trap 'exit 143' TERM INT
     await_test_volume
-    retry read_statefulset || fail "cannot read the StatefulSet: $KUBE_ERROR"
+    retry read_statefulset || refuse_migration "cannot read the StatefulSet: $KUBE_ERROR"
     if [ "$DESIRED_REPLICAS" -lt "$REPLICAS" ]; then
-        fail "the StatefulSet has $REPLICAS replicas, and $DESIRED_REPLICAS are configured. Scale down before or after the migration"
+        refuse_migration "the StatefulSet has $REPLICAS replicas, and $DESIRED_REPLICAS are configured. Scale down before or after the migration"
     fi
     why=$(capacity_problem "$DESIRED_REPLICAS")
-    if [ -n "$why" ]; then fail "$why. Delete keys and defragment, or raise storageSize or quotaBackendBytes"; fi
+    if [ -n "$why" ]; then refuse_migration "$why. Delete keys and defragment, or raise storageSize or quotaBackendBytes"; fi
     # The dry run comes first, because a migration that is recorded must be able to continue.
     kube delete statefulset "$SET_NAME" --cascade=orphan --ignore-not-found --wait=false --dry-run=server >/dev/null ||
-        fail "cannot delete the StatefulSet: $KUBE_ERROR"
-    retry cluster_state_set storage-migration "$STORAGE_MIGRATION" || fail "cannot write ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
-    retry orphan_pods || fail "cannot delete the StatefulSet: $KUBE_ERROR"
+        refuse_migration "cannot delete the StatefulSet: $KUBE_ERROR"
+    retry cluster_state_set storage-migration "$STORAGE_MIGRATION" || refuse_migration "cannot write ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
+    retry orphan_pods || refuse_migration "cannot delete the StatefulSet: $KUBE_ERROR"
     log 'the new storage works, and the StatefulSet can be recreated'
 }
 
@@ -54,10 +54,10 @@ await_test_volume() {
         observe_events
         why=$(observe_last_event PersistentVolumeClaim "$TEST_VOLUME" '' '' '')
         if [ "$(classify_storage_class "$why")" = final ] && clock_elapsed "$began" "$FINAL_SECONDS"; then
-            fail "the test volume cannot be provisioned: $why"
+            refuse_migration "the test volume cannot be provisioned: $why"
         fi
         why=${why:-see kubectl -n $POD_NAMESPACE describe pod -l job-name=$TEST_VOLUME}
-        if clock_elapsed "$began" "$CHECK_SECONDS"; then fail "the test volume was not provisioned and written to within $CHECK_SECONDS s: $why"; fi
+        if clock_elapsed "$began" "$CHECK_SECONDS"; then refuse_migration "the test volume was not provisioned and written to within $CHECK_SECONDS s: $why"; fi
         log_status "waiting: the test volume is not provisioned and written to yet: $why"
         event_report_status
         sleep 2
@@ -90,8 +90,8 @@ retry() {
     done
 }
 
-# fail TEXT: fails the Job with this termination message.
-fail() {
+# refuse_migration TEXT: fails the Job with this termination message.
+refuse_migration() {
     local text="the storage migration did not start: $1. No volume was replaced. Fix the cause and run pulumi up again, or revert the settings. See docs/operations.md, 'Change the storage class'."
     log "$text"
     event_emit Warning Failed "$text"

@@ -16,6 +16,7 @@
 
 SNAPSHOT=$WORK_DIR/snapshot.db            # copy.sh replaces it with the downloaded copy
 CHILD=''                                  # PID of the command that step_run_bounded waits for
+FAILURE_RECORDER=results_record_failure   # called with CAUSE TEXT; an entry point that takes no backup sets its own
 FAILURE_HINT="Earlier backups are unchanged. See docs/backups.md, 'When a backup fails'"
 
 # step_begin: starts a step. PID 1 receives TERM only through a trap, which runs only between commands or during `wait`.
@@ -46,7 +47,7 @@ step_report_failure() {
     shift
     log "FAILED ($cause): $*"
     printf '%s: %s\n' "$cause" "$*" | cut -c 1-1000 >"$TERMINATION_LOG" || true
-    results_record_failure "$cause" "$*" || true
+    "$FAILURE_RECORDER" "$cause" "$*" || true
 }
 
 # step_fail CAUSE TEXT...: reports the failure and exits.
