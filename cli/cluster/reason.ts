@@ -1,10 +1,10 @@
-/** Why a member is not healthy: a code to decide by, beside the sentence for people. */
+/** Why a member is not healthy: a reason code for programs, and a sentence for people. */
 import * as fs from "fs";
 import * as path from "path";
 
 import { printable } from "../support/output";
 
-/** What a member's scripts report. The Jobs decide by the first word, so a code keeps its name. */
+/** The codes that a member's scripts report. Jobs of other versions match their prefixes, so a code must never be renamed. */
 export const POD_CODES = [
     "crash-corrupt",
     "crash-disk",
@@ -51,7 +51,7 @@ export const POD_CODES = [
     "wait-volume-unusable",
 ] as const;
 
-/** The other codes are what Kubernetes reports. */
+/** A code from a member's scripts, or one for a cause that only Kubernetes reports. */
 export type Code =
     (typeof POD_CODES)[number] | "image" | "pod-refused" | "silent" | "unmountable" | "unschedulable" | "other";
 
@@ -61,11 +61,11 @@ export interface Reason {
     fields?: Record<string, string>;
 }
 
-const TABLE = path.join(__dirname, "../../components/etcd-cluster/scripts/job/reason.sh");
+const TABLE = path.join(__dirname, "../../components/etcd-cluster/scripts/job/uncoded-statuses.txt");
 
 /** The code line that a pod of version 0.2.0 or earlier would have added to this sentence. */
 function earlierCodeLine(text: string): string {
-    const table = /^EARLIER_STATUSES='([^']*)'/m.exec(fs.readFileSync(TABLE, "utf8"))![1]!;
+    const table = fs.readFileSync(TABLE, "utf8");
     for (const [, code, field, pattern] of table.matchAll(/^([a-z0-9-]+)(?::(\w+))? (.+)$/gm)) {
         const match = new RegExp(pattern!).exec(text);
         if (match) {
@@ -85,5 +85,5 @@ export function parseReason(status: string): Reason {
     return { code, text, ...(field && { fields: { [field]: value! } }) };
 }
 
-/** The scripts keep etcd stopped to protect the cluster from this member's data. */
+/** Whether the scripts keep etcd stopped to protect the cluster from this member's data. */
 export const isFence = ({ code }: Reason): boolean => /^(held|refused)-/.test(code);

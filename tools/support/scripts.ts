@@ -5,11 +5,14 @@ import * as path from "path";
 export const SHIPPED = path.join(__dirname, "../../components/etcd-cluster/scripts");
 export const SCRIPTS = process.env.SCRIPTS_UNDER_TEST ?? SHIPPED;
 
-/** The relative paths of the scripts in a directory, in the order in which they are shipped. */
-export function scriptNames(directory = SCRIPTS): string[] {
+/** The relative paths of the scripts and data tables in a directory, in the order in which they are shipped. */
+export function shippedNames(directory = SCRIPTS): string[] {
     const names = fs.readdirSync(directory, { recursive: true, encoding: "utf8" });
-    return names.filter((name) => name.endsWith(".sh")).sort();
+    return names.filter((name) => /\.(sh|txt)$/.test(name)).sort();
 }
+
+export const scriptNames = (directory = SCRIPTS): string[] =>
+    shippedNames(directory).filter((name) => name.endsWith(".sh"));
 
 /** The line by which an entry point loads a module. */
 export const SOURCE_LINE = /^\. "\$SCRIPTS_DIR\/(.+)"$/gm;

@@ -5,7 +5,7 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { scriptNames, SCRIPTS } from "../../../tools/support/scripts";
+import { shippedNames, SCRIPTS } from "../../../tools/support/scripts";
 
 /** A replacement in a script. `from` must occur exactly once. */
 export type Edit = [file: string, from: string, to: string];
@@ -140,7 +140,7 @@ export const REVERTED: readonly Reverted[] = [
 
 /** Copies the shipped scripts into `directory`, with one fix reverted. */
 export function copyWithout({ fault, edits }: Reverted, directory: string): void {
-    for (const name of scriptNames()) {
+    for (const name of shippedNames()) {
         let text = fs.readFileSync(path.join(SCRIPTS, name), "utf8");
         for (const [, from, to] of edits.filter(([file]) => file === name)) {
             if (text.split(from).length !== 2) {

@@ -7,7 +7,7 @@ import * as path from "path";
 import { KUBECTL_NEEDS } from "../../../tools/toolchain/releases";
 import { ApiServer } from "./api";
 import { DnsServer } from "./dns";
-import { scriptNames, SCRIPTS } from "../../../tools/support/scripts";
+import { shippedNames, SCRIPTS } from "../../../tools/support/scripts";
 import { ResidentKubectl } from "./kubectl";
 import { LeakWatch } from "./leaks";
 import { sandboxRoot } from "../../../tools/test-runner/sandbox";
@@ -109,7 +109,7 @@ function buildImage(root: string): string {
 }
 
 function addScripts(image: string, folder: string): void {
-    for (const script of scriptNames(folder)) {
+    for (const script of shippedNames(folder)) {
         fs.mkdirSync(path.dirname(path.join(image, "scripts", script)), { recursive: true });
         fs.copyFileSync(path.join(folder, script), path.join(image, "scripts", script));
     }
