@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import * as path from "path";
 
-import { chooseBackup } from "../../archiver/catalogue/choice";
-import { groupBackups, formatStamp } from "../../archiver/catalogue/names";
-import { Shell } from "../support/shell/functions";
+import { chooseBackup } from "../../../archiver/catalogue/choice";
+import { groupBackups, formatStamp } from "../../../archiver/catalogue/names";
+import { Shell } from "../../support/shell/functions";
 
 const UID = "0b2c0000-0000-4000-8000-000000000000";
 const backup = (directory: string, time: string, revision: number) => `${directory}/${time}-${revision}-${UID}`;
