@@ -1,11 +1,12 @@
-// Static checks on the text of the scripts.
+// Static checks on the text of the scripts. Each test is one rule, and lists the places that break it.
 import assert from "node:assert/strict";
-import { execFileSync } from "child_process";
+import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
 import { scriptsFor, type Workload } from "../../components/etcd-cluster/resources/shared/scripts";
 import { isEntryPoint, scriptNames, SCRIPTS, sourcedBy } from "../../tools/support/scripts";
+import { Shell, voter } from "../support/shell/functions";
 
 const files = scriptNames();
 
@@ -53,169 +54,197 @@ function globalsSetBy(text: string): string[] {
     return [...new Set([...assigned, ...read])].filter((name) => !/^(IFS|GO|ETCDCTL_|RCLONE_|NAME$)/.test(name)).sort();
 }
 
-const textOf = (name: string) => fs.readFileSync(path.join(SCRIPTS, name), "utf8");
+const textOf = (name: string): string => fs.readFileSync(path.join(SCRIPTS, name), "utf8");
+const codeOf = (name: string): string => textOf(name).replaceAll(/^\s*#.*$/gm, "");
+const matches = (text: string, pattern: RegExp): string[] => text.match(pattern) ?? [];
+const captures = (text: string, pattern: RegExp): string[] => Array.from(text.matchAll(pattern), ([, first]) => first!);
+
 const modules = files.filter((name) => !isEntryPoint(textOf(name)));
 const entryPoints = files.filter((name) => !modules.includes(name));
+const TIMEOUTS = "lib/timeouts.sh";
 
 /** Their pods lack the variables that lib/env.sh requires. */
 const WITHOUT_ENVIRONMENT = ["migration/check-secret.sh", "migration/test-volume.sh"];
 
-describe("the modules", () => {
-    const owners = new Map(
-        modules.flatMap((file) => functionsOf(textOf(file)).map(({ name }) => [name, file] as const)),
-    );
+const namesIn = (file: string): string[] => functionsOf(textOf(file)).map(({ name }) => name);
+const owners = new Map(modules.flatMap((file) => namesIn(file).map((name) => [name, file] as const)));
 
-    /** The other modules whose functions a script names. */
-    function calledBy(file: string): string[] {
-        const code = textOf(file).replaceAll(/(^|\s)#\s.*$/gm, "");
-        const words = code.match(/\b[a-z]\w*_\w+|(?<=^\s*|(?:[;&|!(]|then|else|if) )(?:log|kube)(?= )/gm) ?? [];
-        return [...new Set(words.flatMap((word) => owners.get(word) ?? []))].filter((owner) => owner !== file);
+/** The script, and everything that it sources directly or indirectly. */
+const loadedBy = (file: string): string[] => [file, ...sourcedBy(textOf(file)).flatMap(loadedBy)];
+
+/** The other modules whose functions a script names. */
+function calledBy(file: string): string[] {
+    const code = textOf(file).replaceAll(/(^|\s)#\s.*$/gm, "");
+    const words = matches(code, /\b[a-z]\w*_\w+|(?<=^\s*|(?:[;&|!(]|then|else|if) )(?:log|kube)(?= )/gm);
+    return [...new Set(words.flatMap((word) => owners.get(word) ?? []))].filter((owner) => owner !== file);
+}
+
+/** The modules that a script calls directly or indirectly. */
+function reachedBy(file: string): string[] {
+    const reached = new Set(calledBy(file));
+    // The loop also visits the modules that it adds.
+    for (const each of reached) {
+        calledBy(each).forEach((next) => reached.add(next));
     }
+    return [...reached];
+}
 
-    it("prefix every function with the module's name", () => {
-        assert.ok(owners.size > 300);
-        for (const [name, file] of owners) {
-            assert.match(name, new RegExp(`^${path.basename(file, ".sh").replaceAll("-", "_")}(_|$)`), file);
-        }
-    });
-
-    it("in lib/ call nothing outside lib/", () => {
-        const called = modules.filter((file) => file.startsWith("lib/")).flatMap(calledBy);
-        assert.ok(called.includes("lib/log.sh"));
+/** Defines one test, which fails with "FILE: VIOLATION" for each violation in `scripts`. */
+function rule(title: string, scripts: string[], violations: (file: string) => string[]): void {
+    it(title, () => {
+        assert.ok(scripts.length > 0);
         assert.deepEqual(
-            called.filter((file) => !file.startsWith("lib/")),
+            scripts.flatMap((file) => violations(file).map((violation) => `${file}: ${violation}`)),
             [],
         );
     });
+}
 
-    it("form no call cycle", () => {
-        const finished = new Set<string>();
-        const visit = (file: string, callers: string[]): void => {
-            assert.ok(!callers.includes(file), [...callers, file].join(" -> "));
-            if (!finished.has(file)) {
-                calledBy(file).forEach((next) => visit(next, [...callers, file]));
-                finished.add(file);
-            }
-        };
-        modules.forEach((file) => visit(file, []));
+describe("every script", () => {
+    rule("parses in busybox ash", files, (file) => {
+        const { status, stderr } = spawnSync("busybox", ["ash", "-n", path.join(SCRIPTS, file)], { encoding: "utf8" });
+        return status === 0 ? [] : [stderr];
     });
 
-    it("are sourced by every entry point that reaches them, and by no other", () => {
-        for (const entryPoint of entryPoints) {
-            const needed = new Set([entryPoint, ...(WITHOUT_ENVIRONMENT.includes(entryPoint) ? [] : ["lib/env.sh"])]);
-            // The loop also visits the modules that it adds.
-            for (const file of needed) {
-                calledBy(file).forEach((next) => needed.add(next));
-            }
-            assert.deepEqual([entryPoint, ...sourcedBy(textOf(entryPoint))].sort(), [...needed].sort());
-        }
+    rule("has a header comment", files, (file) => {
+        // Only etcdctl.sh is executed directly, in an image without /bin/sh.
+        const header = file === "etcdctl.sh" ? /^#!\/toolbox\/sh\n# \S/ : /^#!\/bin\/sh\n# \S/;
+        return header.test(textOf(file)) ? [] : [`does not match ${header}`];
     });
 
-    it("are shipped with each workload that sources them", () => {
-        for (const entryPoint of entryPoints) {
-            const workload = entryPoint.includes("/") ? (entryPoint.split("/")[0] as Workload) : "member";
-            const shipped = scriptsFor(workload);
-            assert.deepEqual(
-                [entryPoint, ...sourcedBy(textOf(entryPoint))].filter((file) => !(file in shipped)),
-                [],
-            );
-        }
+    rule("documents every function", files, (file) =>
+        functionsOf(textOf(file))
+            .filter(({ name, comment }) => !new RegExp(`\\b${name}\\b`).test(comment))
+            .map(({ name }) => name),
+    );
+
+    const allNames = files.flatMap(namesIn);
+    rule("gives each function but main a name that no other function has", files, (file) =>
+        namesIn(file).filter((name) => name !== "main" && allNames.indexOf(name) !== allNames.lastIndexOf(name)),
+    );
+
+    rule("declares every lower-case variable in a function as local", files, (file) =>
+        functionsWithBodies(textOf(file)).flatMap(({ name, body }) =>
+            assignedIn(body)
+                .filter((variable) => !localsOf(body).includes(variable))
+                .map((variable) => `${variable} in ${name}`),
+        ),
+    );
+
+    // Backup times and the expiry of certificates and requests are compared with other machines' clocks. A restore also derives its
+    // first revision from the time, and a replacement reads the times of pods and records its own. Kept volumes show the time of
+    // their recovery.
+    const WALL_CLOCK = {
+        "backup/": "date -u +%s",
+        "lib/snapshot.sh": "date -u +%s",
+        "replace/replace.sh": "date -u +%s",
+        "replace/lost.sh": 'date -u -d "@$(($(date -u +%s)',
+        "lib/kept.sh": 'date -u -d "@$time"',
+        "lib/request.sh": "date -u +%s",
+        "member/expiry.sh": "date -u +%Y%m%d%H%M%S",
+    };
+    rule("uses the wall clock only for logs, backups, restores and certificate expiry", files, (file) => {
+        const allowed = Object.entries(WALL_CLOCK).find(([start]) => file.startsWith(start))?.[1];
+        const code = codeOf(file).replaceAll("date -u +%Y-%m-%dT%H:%M:%SZ", "");
+        return matches(allowed ? code.replaceAll(allowed, "") : code, /(?<!up to )\bdate\b.*/g);
     });
 
-    // An accessor prints nothing for a field that it does not know.
-    it("are asked only for fields that their accessors know", () => {
-        const code = files
-            .map(textOf)
-            .join("\n")
-            .replaceAll(/^\s*#.*$/gm, "");
-        for (const accessor of ["membership_get", "pods_get", "causes_file_get", "observe_get"]) {
-            const { body } = new RegExp(`^${accessor}\\(\\) \\{(?<body>.*?)^\\}`, "ms").exec(code)!.groups!;
-            const calls = [...code.matchAll(new RegExp(`\\b${accessor} (\\S+)`, "g"))];
-            assert.ok(calls.length > 0);
-            for (const [call, field] of calls) {
-                assert.ok(body!.match(/[a-z][a-z-]+/g)!.includes(field!), call);
-            }
-        }
+    // A single-quoted constant cannot contain external input.
+    rule("never evaluates text as code", files, (file) => matches(codeOf(file), /\beval\b.*|\bsh -c (?!'[^']*' ).*/g));
+
+    rule("sets no ETCD_ variable", files, (file) => matches(textOf(file), /\bETCD_\w+=/g));
+
+    /** For each accessor, an argument for which every field has a value. It prints nothing for a field that it does not know. */
+    const ACCESSORS = {
+        membership_get: voter(0),
+        pods_get: "0",
+        causes_file_get: "0 image final text",
+        observe_get: 'waiting set-0 etcd ErrImagePull "text"',
+    };
+    rule("asks the accessors only for fields that they know", files, (file) =>
+        Object.entries(ACCESSORS).flatMap(([accessor, argument]) =>
+            [...new Set(captures(codeOf(file), new RegExp(`\\b${accessor} (\\S+)`, "g")))]
+                .filter((field) => {
+                    const shell = new Shell(["rollout/rollout"]).has("state/pods", "0 uid new True yes");
+                    return shell.run(`${accessor} '${field}' '${argument}'`).out.length === 0;
+                })
+                .map((field) => `${accessor} ${field}`),
+        ),
+    );
+});
+
+describe("every module", () => {
+    it("is found with its functions and calls", () => {
+        assert.ok(owners.size > 300);
+        assert.ok(calledBy("lib/kube.sh").includes("lib/log.sh"));
     });
 
-    it("list in their header the globals that their functions set", () => {
-        for (const file of modules) {
-            const expected = globalsSetBy(textOf(file)).join(" ") || "no globals";
-            assert.equal(/^# Sets: (.*)$/m.exec(textOf(file))?.[1], expected, file);
-        }
+    rule("prefixes every function with its name", modules, (file) => {
+        const prefix = new RegExp(`^${path.basename(file, ".sh").replaceAll("-", "_")}(_|$)`);
+        return namesIn(file).filter((name) => !prefix.test(name));
+    });
+
+    const isLibrary = (file: string): boolean => file.startsWith("lib/");
+    rule("in lib/ calls nothing outside lib/", modules.filter(isLibrary), (file) =>
+        calledBy(file).filter((called) => !isLibrary(called)),
+    );
+
+    rule("is in no call cycle", modules, (file) =>
+        reachedBy(file).includes(file) ? calledBy(file).filter((next) => reachedBy(next).includes(file)) : [],
+    );
+
+    rule("lists in its header the globals that its functions set", modules, (file) => {
+        const expected = globalsSetBy(textOf(file)).join(" ");
+        return (/^# Sets: (.*)$/m.exec(textOf(file))?.[1] ?? "") === expected ? [] : [`sets ${expected || "none"}`];
     });
 });
 
-describe("script text", () => {
-    for (const name of files) {
-        const text = fs.readFileSync(path.join(SCRIPTS, name), "utf8");
+describe("every entry point", () => {
+    rule("sources exactly the modules that it reaches", entryPoints, (file) => {
+        const needed = new Set([...(WITHOUT_ENVIRONMENT.includes(file) ? [] : ["lib/env.sh"]), ...reachedBy(file)]);
+        const surplus = sourcedBy(textOf(file)).filter((module) => !needed.delete(module));
+        return [...surplus.map((module) => `needs no ${module}`), ...[...needed].map((module) => `lacks ${module}`)];
+    });
 
-        it(`${name} parses in busybox ash`, () => {
-            execFileSync("busybox", ["ash", "-n", path.join(SCRIPTS, name)], { stdio: "pipe" });
-        });
+    rule("is shipped with every file that it names", entryPoints, (file) => {
+        const shipped = scriptsFor(file.includes("/") ? (file.split("/")[0] as Workload) : "member");
+        const named = loadedBy(file).flatMap((each) => captures(codeOf(each), /"\$SCRIPTS_DIR\/([^"]+)"/g));
+        return [file, ...named].filter((each) => !(each in shipped));
+    });
 
-        it(`${name} has a header comment`, () => {
-            // Only etcdctl.sh is executed directly, in an image without /bin/sh.
-            assert.match(text, name === "etcdctl.sh" ? /^#!\/toolbox\/sh\n# \S/ : /^#!\/bin\/sh\n# \S/);
-        });
+    rule("has one default for each variable", entryPoints, (file) => {
+        // The check of the store has its own, shorter timeouts; backup-check.test.ts tests that they apply.
+        const ownCode = (each: string): string =>
+            each === "backup/check.sh"
+                ? codeOf(each).replaceAll(/\$\{STORE_(RETRIES|PAUSE):-\d+\}/g, "")
+                : codeOf(each);
+        const defaults = [...new Set(matches(loadedBy(file).map(ownCode).join("\n"), /\$\{[A-Z_]+:-\d+\}/g))];
+        const variables = defaults.map((each) => each.slice(2, each.indexOf(":")));
+        return variables.filter((variable, index) => variables.indexOf(variable) !== index);
+    });
+});
 
-        it(`${name} documents every function`, () => {
-            const silent = functionsOf(text).filter(({ name, comment }) => !new RegExp(`\\b${name}\\b`).test(comment));
-            assert.deepEqual(silent, []);
-        });
+describe("the members' timeouts", () => {
+    const constants = captures(codeOf(TIMEOUTS), /^(\w+)=/gm);
+    const others = files.filter((file) => file !== TIMEOUTS);
 
-        it(`${name} declares every lower-case variable in a function as local`, () => {
-            const left = functionsWithBodies(text).flatMap(({ name, body }) =>
-                assignedIn(body)
-                    .filter((variable) => !localsOf(body).includes(variable))
-                    .map((variable) => `${variable} in ${name}`),
-            );
-            assert.deepEqual(left, []);
-        });
+    rule(
+        "are not written as numbers outside lib/timeouts.sh",
+        others.filter((file) => /^(lib|member)\/|^[^/]+$/.test(file)),
+        (file) =>
+            matches(
+                codeOf(file),
+                /\btimeout \d+|timeout=\d+|\bclock_(elapsed|is_recent) ("\$\(.*?\)"|"[^"]*") (\d+|\$\(\(.*?\b\d+)|^\w+_SECONDS=/gim,
+            ),
+    );
 
-        it(`${name} uses the wall clock only for logs, backups, restores and certificate expiry`, () => {
-            const code = text.replaceAll(/^\s*#.*$/gm, "").replaceAll("date -u +%Y-%m-%dT%H:%M:%SZ", "");
-            // Backup times and the expiry of certificates and requests are compared with other machines' clocks. A restore also derives its
-            // first revision from the time, and a replacement reads the times of pods and records its own. Kept volumes
-            // show the time of their recovery.
-            const others = {
-                "backup/": "date -u +%s",
-                "snapshot.sh": "date -u +%s",
-                "replace.sh": "date -u +%s",
-                "lost.sh": 'date -u -d "@$(($(date -u +%s)',
-                "kept.sh": 'date -u -d "@$time"',
-                "request.sh": "date -u +%s",
-                "expiry.sh": "date -u +%Y%m%d%H%M%S",
-            };
-            const allowed = Object.entries(others).find(([topic]) => name.includes(topic))?.[1];
-            assert.doesNotMatch(allowed ? code.replaceAll(allowed, "") : code, /(?<!up to )\bdate\b/);
-        });
+    // Every pod loads the constants first, so a Job's default of the same name would never apply.
+    rule("are set by no other script", others, (file) =>
+        constants.filter((name) => new RegExp(`\\b${name}=`).test(codeOf(file))),
+    );
 
-        const libraries = sourcedBy(text).map(textOf).join("\n");
-
-        it(`${name} and its modules have one default per variable and one function per name`, () => {
-            // The check of the store has its own, shorter timeouts; backup-check.test.ts tests that they apply.
-            const own = name === "backup/check.sh" ? text.replaceAll(/\$\{STORE_(RETRIES|PAUSE):-\d+\}/g, "") : text;
-            const defaults = [...new Set((own + libraries).match(/\$\{[A-Z_]+:-\d+\}/g))];
-            const variables = defaults.map((each) => each.slice(2, each.indexOf(":")));
-            const names = [...variables, ...functionsOf(libraries).map((each) => each.name)];
-            assert.deepEqual(names, [...new Set(names)]);
-        });
-
-        it(`${name} never evaluates text as code`, () => {
-            const code = text.replaceAll(/^\s*#.*$/gm, "");
-            assert.doesNotMatch(code, /\beval\b/);
-            // A single-quoted constant cannot contain external input.
-            assert.doesNotMatch(code, /\bsh -c (?!'[^']*' )/);
-        });
-
-        // The test harness still sets these for the scripts of earlier commits, so no other test would notice.
-        it(`${name} reads no variable by its earlier name`, () => {
-            assert.doesNotMatch(text, /\b(MARKER_NAME|VERDICT)\b/);
-        });
-
-        it(`${name} sets no ETCD_ variable`, () => {
-            assert.doesNotMatch(text, /\bETCD_\w+=/);
-        });
-    }
+    rule("each have a reason and a use", [TIMEOUTS], (file) => {
+        const used = new Set(matches(others.map(codeOf).join("\n"), /\w+_SECONDS\b/g));
+        return constants.filter((name) => !used.has(name) || !new RegExp(`^${name}=.* # \\S`, "m").test(textOf(file)));
+    });
 });

@@ -1,8 +1,6 @@
 #!/bin/sh
 # Checks that the live databases fit on the volumes of a storage migration. The pod template sets NEW_QUOTA_BYTES and
 # NEW_VOLUME_BYTES.
-#
-# Sets: no globals
 
 # capacity_problem COUNT: prints why the database of an ordinal below COUNT is too large, or nothing. A joining member receives
 # the whole file, unused pages included, and needs space for it twice, beside the WAL. Members that do not answer are skipped.

@@ -3,8 +3,6 @@
 # Warning events, which carry admission, scheduling and start errors and the output of failed probes.
 #
 # cause_of_pod prints a line of the causes file (see causes-file.sh); the other cause_of functions print KIND CLASS TEXT or nothing.
-#
-# Sets: no globals
 
 # cause_refresh: rewrites the causes file every few seconds once a desired pod has been unready or silent for three seconds.
 cause_refresh() {

@@ -1,8 +1,6 @@
 #!/bin/sh
 # Reads the causes file, which has one line per affected pod: ORDINAL KIND CLASS TEXT. ORDINAL is - for the whole cluster, and
 # CLASS is final or wait (see classify.sh).
-#
-# Sets: no globals
 
 # causes_file_get ordinal|kind|text LINE: prints that field of a line.
 causes_file_get() {

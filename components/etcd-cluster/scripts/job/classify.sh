@@ -1,8 +1,6 @@
 #!/bin/sh
 # Classifies Kubernetes error messages. Each function prints `final` if the error lasts until someone intervenes, or `wait` if it
 # may clear by itself. Unknown messages are `wait`.
-#
-# Sets: no globals
 
 # classify_admission TEXT: classifies a rejected object. An exhausted quota and an unreachable webhook can both recover.
 # "insufficient quota" cannot: it means that the namespace needs a quota for such pods and has none.

@@ -1,7 +1,5 @@
 #!/bin/sh
 # Detects a clusterDomain that is not the Kubernetes cluster's DNS domain.
-#
-# Sets: no globals
 
 # dns_domain_is_wrong ORDINAL: whether DNS knows neither this running pod nor kubernetes.default in CLUSTER_DOMAIN. A DNS timeout
 # is not evidence.

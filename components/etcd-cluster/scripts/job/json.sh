@@ -1,7 +1,5 @@
 #!/bin/sh
 # Writes and reads the little JSON that Jobs need.
-#
-# Sets: no globals
 
 # json_escape TEXT: prints TEXT escaped for a JSON string, on one line, and cut to fit an event message.
 json_escape() {

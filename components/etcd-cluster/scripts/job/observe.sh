@@ -1,7 +1,5 @@
 #!/bin/sh
 # Reads Warning events and the conditions of pods and PVCs into text files.
-#
-# Sets: no globals
 
 # observe_is_due: whether five seconds have passed since the last poll. If so, it records a new poll.
 observe_is_due() {

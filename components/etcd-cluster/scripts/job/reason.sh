@@ -1,7 +1,5 @@
 #!/bin/sh
 # Splits a member's status, as an event or a termination message quotes it, into its reason code and its sentence.
-#
-# Sets: no globals
 
 # reason_code STATUS: prints the code in STATUS, or else the code that uncoded-statuses.txt gives its sentence, or nothing.
 reason_code() {

@@ -1,8 +1,6 @@
 #!/bin/sh
 # Decides when a Job gives up before its timeout: on a cause that lasts until someone intervenes. The cause must persist by this
 # pod's own clock, because an old report may describe a problem that is already fixed.
-#
-# Sets: no globals
 
 TERMINAL_SECONDS=${TERMINAL_SECONDS:-90}
 

@@ -1,8 +1,6 @@
 #!/bin/sh
 # The value of confirmKeptVolumes, which lets a stack use the volumes that `pulumi destroy` has kept. It is a comma-separated list with
 # one part for each PVC: the ordinal, a hyphen, and the first eight digits of the PVC's UID.
-#
-# Sets: no globals
 
 # kept_list ORDINALS...: prints the value of confirmKeptVolumes for the existing PVCs of these pods. Fails if none exists.
 kept_list() {

@@ -1,7 +1,5 @@
 #!/bin/sh
 # The log, and the status and phase files that the probes read.
-#
-# Sets: no globals
 
 # log TEXT...: writes a timestamped line to stderr (stdout is for results).
 log() {

@@ -1,7 +1,5 @@
 #!/bin/sh
 # The root password in the Secret.
-#
-# Sets: no globals
 
 BCRYPT_MAX_BYTES=72
 

@@ -1,7 +1,5 @@
 #!/bin/sh
 # DNS names, URLs and ordinals of the members.
-#
-# Sets: no globals
 
 # pod_host ORDINAL: prints the DNS name of that pod, or with STABLE_ADDRESSES that of its own Service.
 pod_host() {

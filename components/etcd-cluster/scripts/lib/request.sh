@@ -1,8 +1,6 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
 # The recovery request: "ORDINAL NONCE" to recover from that member's data, or "ORDINAL NONCE FILE" to restore a snapshot from its volume.
-#
-# Sets: no globals
 
 # This command gives the request a new nonce. Unsetting and setting the request would need a `pulumi up` in between, and so a quorum.
 REPEAT_REQUEST="pulumi up --replace '**:RandomString::*-recovery'"

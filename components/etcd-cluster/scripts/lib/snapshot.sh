@@ -1,7 +1,5 @@
 #!/bin/sh
 # Checks a snapshot file, and creates a data directory from it. The file is only read.
-#
-# Sets: no globals
 
 RESTORE_OVERHEAD_KB=${RESTORE_OVERHEAD_KB:-147456}      # two 64 MB WAL segments that etcd preallocates, plus a margin
 

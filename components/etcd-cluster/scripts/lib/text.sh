@@ -1,7 +1,5 @@
 #!/bin/sh
 # Helpers for strings, numbers and version numbers.
-#
-# Sets: no globals
 
 NEWLINE='
 '

@@ -1,7 +1,5 @@
 #!/bin/sh
 # Diagnoses etcd's crashes, and decides when a member with corrupt data is rebuilt.
-#
-# Sets: no globals
 
 VISIBLE_CRASHES=${VISIBLE_CRASHES:-3}     # crashes that end the container; after more, CrashLoopBackOff would delay repairs and restores
 MAX_REPAIRS=3                             # per volume: a disk that keeps corrupting data must be replaced

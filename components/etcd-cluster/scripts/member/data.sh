@@ -5,8 +5,6 @@
 #   - it belongs to a recovery generation that this volume was not part of (recovery/generation.sh)
 #   - this volume was rolled back (recovery/epoch.sh), or its recovery was refused (recovery/recovery.sh)
 #   - the join failed before the member became a voter, or etcd found the data corrupt (crash.sh)
-#
-# Sets: no globals
 
 # data_is_obsolete: whether the data must be quarantined.
 data_is_obsolete() {

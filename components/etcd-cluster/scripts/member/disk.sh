@@ -1,7 +1,5 @@
 #!/bin/sh
 # The files on the volume that identify its data: the owner, the member ID, the cluster ID and the recovery generation.
-#
-# Sets: no globals
 
 # disk_has_wal: whether etcd has ever started on this volume. etcd also goes by the WAL, not by the directory. Waits while the
 # volume is unreadable.

@@ -1,8 +1,6 @@
 #!/bin/sh
 # Detects certificate problems, which etcd reports only in its log. Members that reject each other look like a lost quorum, and a
 # member with an expired certificate stays Ready as long as its connections last.
-#
-# Sets: no globals
 
 # expiry_has_passed: whether the mounted certificate has expired. Its first two timestamps are notBefore and notAfter; from 2050
 # on, the year has four digits.

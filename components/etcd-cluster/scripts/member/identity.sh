@@ -1,8 +1,6 @@
 #!/bin/sh
 # Refuses data that belongs to another cluster (identified by the hash of the stack's token) or to another ordinal. The volumes
 # of a destroyed stack wait here until takeover.sh accepts them.
-#
-# Sets: no globals
 
 # identity_is_foreign: whether the volume holds data of another cluster. Data without an identity predates this program, and is
 # adopted.

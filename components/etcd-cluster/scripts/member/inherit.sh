@@ -12,8 +12,6 @@
 #
 # A member with simple tokens derives a token that anyone can guess from each login at a member with JWTs. So nothing logs in on
 # the loopback port, and the logins of a destroyed stack are applied before the restart.
-#
-# Sets: no globals
 
 PRIVATE_PORT=2377
 PRIVATE_URL=http://$LOCAL_ADDRESS:$PRIVATE_PORT

@@ -1,7 +1,5 @@
 #!/bin/sh
 # The transfer of leadership before a member stops or leaves, which spares clients an election.
-#
-# Sets: no globals
 
 # leadership_transfer: if this member is the leader, moves leadership to a serving voter before clients are disconnected.
 leadership_transfer() {

@@ -1,7 +1,5 @@
 #!/bin/sh
 # The start plan: the file through which `decide`, a child process, passes etcd's start flags to process 1.
-#
-# Sets: no globals
 
 # plan_write STATE LIST [TOKEN]: records how to start etcd (new, existing or restart), with the values for --initial-cluster and,
 # if etcd derives IDs from it, --initial-cluster-token.

@@ -5,8 +5,6 @@
 #
 # KIND is `foreign` for a volume with another identity, which needs confirmKeptVolumes. It is `data` if this stack has the token
 # of the destroyed one.
-#
-# Sets: no globals
 
 # takeover_is_due WAS_DUE: whether a volume with this stack's identity has served under an earlier stack, and not yet under this one. A
 # restart must not need the API server, so without an answer it succeeds only if WAS_DUE is not empty.

@@ -1,7 +1,5 @@
 #!/bin/sh
 # Conditions that fail the rollout, and their messages.
-#
-# Sets: no globals
 
 # abort_if_no_password: aborts if the user's own Secret lacks the root password.
 abort_if_no_password() {

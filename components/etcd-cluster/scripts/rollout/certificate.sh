@@ -1,8 +1,6 @@
 #!/bin/sh
 # Waits for cert-manager to issue the members' certificate. The rollout pod starts before that Secret exists, so that it can
 # report the wait. CERTIFICATES lists the Certificates, the members' last; it is unset without cert-manager.
-#
-# Sets: no globals
 
 # certificate_is_mounted: whether the TLS files for etcdctl are present. The kubelet refreshes the mount every minute or two, and
 # whenever a container of the pod exits. watch.sh exits for that purpose when the file `certified` appears.

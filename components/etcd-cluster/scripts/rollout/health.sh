@@ -1,7 +1,5 @@
 #!/bin/sh
 # Health checks that must pass before the rollout restarts a healthy member.
-#
-# Sets: no globals
 
 # health_without_container: filters the ordinals on stdin to pods whose container is down; resets the others' unready timers.
 health_without_container() {

@@ -1,7 +1,5 @@
 #!/bin/sh
 # Tracks in the cluster-state ConfigMap which client users etcd has, so that they can be named while etcd has no quorum.
-#
-# Sets: no globals
 
 LOGINS=${LOGINS:-}                        # a hash of the `clients` setting, then the user names; empty without clients
 

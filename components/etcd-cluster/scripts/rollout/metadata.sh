@@ -1,8 +1,6 @@
 #!/bin/sh
 # Applies the user's labels and annotations to the PVCs, because a StatefulSet's PVC template is immutable. PVC_METADATA holds
 # them as JSON fields in base64, so that Kubernetes expands no $(NAME) in them.
-#
-# Sets: no globals
 
 PVC_METADATA=${PVC_METADATA:-}
 

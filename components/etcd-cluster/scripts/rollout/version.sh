@@ -1,7 +1,5 @@
 #!/bin/sh
 # Reasons why a member cannot move to the desired etcd version yet, from its metrics and the cluster-state ConfigMap.
-#
-# Sets: no globals
 
 # version_unreadable_data ORDINALS...: prints which of these pods run a newer minor version and hold data that the desired version
 # cannot read. After an upgrade that never reached all members, the cluster version is still the old one and the data is readable.

@@ -3,8 +3,6 @@
 # or size differs from that of the PVC TEST_VOLUME, to which Kubernetes has applied the same defaults as to a new one, or if its
 # volume was never expanded to that size. A member that loses its volume joins again by itself. The old PersistentVolumes are
 # retained until all members have moved.
-#
-# Sets: no globals
 
 STORAGE_MIGRATION=${STORAGE_MIGRATION:-}
 

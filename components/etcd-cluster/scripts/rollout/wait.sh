@@ -1,7 +1,5 @@
 #!/bin/sh
 # The rollout's waits before it restarts a member: for volume expansion, and for a requested recovery.
-#
-# Sets: no globals
 
 STALLED_SECONDS=${STALLED_SECONDS:-90}    # time for a storage driver to begin an expansion
 

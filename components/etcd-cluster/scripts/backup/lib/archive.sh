@@ -1,8 +1,6 @@
 #!/bin/sh
 # Converts a snapshot to the file that is stored, and back. The extension says what was applied: .db, then .gz for gzip, then .enc
 # for rclone's crypt format. Each stage deletes its input, so the work directory holds at most two copies.
-#
-# Sets: no globals
 
 KEY_DIR=$SECRETS_DIR/backup-key           # the Secret ENCRYPTED_WITH: `key`, and previous keys under any other name
 ARCHIVE_SECONDS=${ARCHIVE_SECONDS:-1200}  # timeout for one stage

@@ -1,7 +1,5 @@
 #!/bin/sh
 # Values that one container of a backup or restore pod passes to the others.
-#
-# Sets: no globals
 
 WORK_DIR=${WORK_DIR:-/work}               # on the node's disk; deleted with the pod
 

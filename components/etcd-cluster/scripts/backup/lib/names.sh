@@ -1,8 +1,6 @@
 #!/bin/sh
 # The names of backups. A backup is TIME-REVISION-UID.db, with the further extensions of archive.sh, and the manifest
 # TIME-REVISION-UID.json. The archiver's bases have a UID that starts with zeros.
-#
-# Sets: no globals
 
 # names_of_backups: reads file names or paths, and prints those of snapshots and manifests.
 names_of_backups() {

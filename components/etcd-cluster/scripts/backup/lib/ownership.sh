@@ -1,8 +1,6 @@
 #!/bin/sh
 # A newly provisioned backup.volume belongs to root. Only fsGroup makes it writable, but fsGroup changes every file on a volume, so
 # only the pod of the suspended Job VOLUME_JOB has it.
-#
-# Sets: no globals
 
 # ownership_is_needed: whether the store is an empty volume that this pod cannot write to.
 ownership_is_needed() {

@@ -2,8 +2,6 @@
 # Reports the outcome of a backup, because its pod is soon gone: in the results ConfigMap (RESULTS_NAME; scripts/README.md lists
 # its keys), which `etcd-cluster status`, serve.sh and gate.sh read, and in one StatefulSet event per Job. A backup never fails because
 # its outcome cannot be reported.
-#
-# Sets: no globals
 
 # results_write FIELDS: merges FIELDS, a JSON object without its braces, into the ConfigMap.
 results_write() {

@@ -5,8 +5,6 @@
 # weeks (UTC) that have a backup. It always keeps the current backup, the one with the latest time and the one with the highest
 # revision, so the newest survives a wrong clock. If the listing lacks the current backup, it is unreliable and nothing is
 # deleted.
-#
-# Sets: no globals
 
 # awk functions that convert a name's timestamp to days or seconds.
 TIME_FUNCTIONS='

@@ -1,8 +1,6 @@
 #!/bin/sh
 # Special cases while an existing cluster is taken over: a StatefulSet that this program did not create (ADOPT), or a foreign
 # cluster that these pods join (JOIN_EXISTING lists its client URLs).
-#
-# Sets: no globals
 
 # adoption_in_progress: whether a cluster is being taken over. Auth is not enabled until the setting is removed, because that
 # cluster's clients have no password yet.

@@ -5,8 +5,6 @@
 # those that join later, has reported an empty volume. Each report carries a nonce that is stored on that volume. Before etcd
 # first starts, the report changes to "started", and from then on the ordinal may use `new` only with the same volume. So a member
 # that loses its volume halfway never votes again under its old ID.
-#
-# Sets: no globals
 
 # bootstrap_token: prints the token from which etcd derives cluster and member IDs: the stack's token plus this bootstrap's random
 # number, so that no two bootstraps share IDs. Clusters created by older versions have no such number.

@@ -1,7 +1,5 @@
 #!/bin/sh
 # The learner slot: etcd allows one learner at a time.
-#
-# Sets: no globals
 
 # learner_slot_is_free ID: whether LIST has no learner other than ID. It removes a learner whose pod stays silent.
 # That is always safe, because a learner has no vote, and the pod joins again when it returns.

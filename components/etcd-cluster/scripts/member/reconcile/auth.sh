@@ -1,8 +1,6 @@
 #!/bin/sh
 # Keeps a pod unready until auth is on with the root password from the Secret, unless AUTH is off or during an adoption.
 # Safe to run on several pods at once. Auth is verified once per etcd start and Secret content, because a login costs 0.1 s of CPU.
-#
-# Sets: no globals
 
 # auth_verify: succeeds, and writes auth-verified for the readiness probe, when an anonymous read is refused and root can log in.
 # Enables auth or rotates the password if needed. An earlier result stays in place meanwhile: etcd is still protected, and a wrong

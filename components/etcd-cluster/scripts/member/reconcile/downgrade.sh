@@ -4,8 +4,6 @@
 # The request ConfigMap names the desired minor. Members drive the downgrade because the rollout Job already has the older image.
 # They report to the Job through the cluster-state ConfigMap: `storage-N` is the minor that can read ordinal N's data, and
 # `downgrade` is the target minor, or `not begun: ` and the reason.
-#
-# Sets: no globals
 
 # downgrade_reconcile: starts, tracks or cancels a downgrade, and publishes its progress, for which the rollout waits.
 downgrade_reconcile() {

@@ -1,7 +1,5 @@
 #!/bin/sh
 # Publishes to the cluster-state ConfigMap that the cluster exists, with its ID and recovery generation, and repairs those keys.
-#
-# Sets: no globals
 
 # publish_bootstrapped: records that the cluster has had a leader, so that no pod ever bootstraps it again. The API server is
 # required once per disk. After that the ConfigMap is checked once per etcd start, and while it names another generation.

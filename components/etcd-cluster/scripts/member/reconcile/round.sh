@@ -1,7 +1,5 @@
 #!/bin/sh
 # Scheduling within the reconcile loop.
-#
-# Sets: no globals
 
 # round_is_my_turn: whether this member should do a cluster-wide task: the leader at once, followers after it has had time to. If
 # all members acted together they would waste CPU and conflict with each other's writes.

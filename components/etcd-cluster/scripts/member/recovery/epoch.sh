@@ -8,8 +8,6 @@
 # that losing or restoring the ConfigMap does not lift the fence. If the API server is unreachable, a volume without that record
 # starts, because a restart must not depend on Kubernetes. The epoch continues when an ordinal gets a new volume or member ID, so
 # that the previous volume also counts as rolled back.
-#
-# Sets: no globals
 
 # epoch_on_volume: prints the volume's epoch, or 0.
 epoch_on_volume() {

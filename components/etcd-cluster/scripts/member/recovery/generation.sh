@@ -13,8 +13,6 @@
 #     ConfigMap agree too recently for a recovery to have happened
 #   Pulumi's request, which no pod can write, names it too           fence: stop etcd, keep the data
 #   none of these, for MISMATCH_SECONDS                              fence
-#
-# Sets: no globals
 
 # generation_current: prints the request that started the ConfigMap's newest generation, or nothing. A recovery counts as soon as
 # it has begun, unless it was refused, which older scripts may do at any time. If the ConfigMap was lost, or predates a recovery

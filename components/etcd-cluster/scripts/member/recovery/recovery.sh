@@ -11,8 +11,6 @@
 #
 # In the ConfigMap, `recovery-begun` is the request in progress and `recovered` the last completed one, which names the new
 # generation. A disk with a different generation missed the recovery; see generation.sh.
-#
-# Sets: no globals
 
 # recovery_begin: records REQUEST on the volume before anything else happens.
 recovery_begin() {

@@ -1,7 +1,5 @@
 #!/bin/sh
 # Checks a snapshot file on the volume before a restore. The file is only read.
-#
-# Sets: no globals
 
 # snapshot_file_fingerprint FILE: prints a value that changes when the file is replaced.
 snapshot_file_fingerprint() {

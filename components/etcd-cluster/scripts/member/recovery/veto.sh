@@ -4,8 +4,6 @@
 # A request (lib/request.sh) is carried out once, and only if no quorum answers and none has vetoed it in the cluster-state
 # ConfigMap for VETO_SECONDS. The veto goes through the API server because the two sides may be unable to reach each other. A request
 # that predates the ConfigMap is left over from an earlier cluster and is refused; see bootstrap_init_cluster_state.
-#
-# Sets: no globals
 
 # veto_recovery: refuses a pending request if this member has a quorum. Followers do this too, because the leader may be unable to
 # reach the API server.
