@@ -307,7 +307,9 @@ describe("member/pre-stop.sh", () => {
     const leaves = (code: string, ordinal = 3, uid = "uid") =>
         new Shell(STOP, ordinal)
             .has("state/statefulset-uid", uid)
-            .succeeds(`etcd_ask_others() { return 1; }; sleep() { HOOK_BEGAN=$((HOOK_BEGAN - 10)); }; ${code}; scale_down_should_leave`);
+            .succeeds(
+                `etcd_ask_others() { return 1; }; sleep() { HOOK_BEGAN=$((HOOK_BEGAN - 10)); }; ${code}; scale_down_should_leave`,
+            );
 
     it("leaves only if the StatefulSet that started the pod was scaled down", () => {
         assert.equal(leaves(":"), true);

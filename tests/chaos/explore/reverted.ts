@@ -35,7 +35,11 @@ export const REVERTED: readonly Reverted[] = [
                 `elif [ "$LEAVER_STATE" = serves ] && ! clock_elapsed "$HOOK_BEGAN" "$LEAVE_TURN_SECONDS"; then`,
                 "else",
             ],
-            ["lib/timeouts.sh", "PRE_STOP_SECONDS=${PRE_STOP_SECONDS:-145}", "PRE_STOP_SECONDS=${PRE_STOP_SECONDS:-36}"],
+            [
+                "lib/timeouts.sh",
+                "PRE_STOP_SECONDS=${PRE_STOP_SECONDS:-145}",
+                "PRE_STOP_SECONDS=${PRE_STOP_SECONDS:-36}",
+            ],
             ["member/scale-down.sh", "local grace=0", "local grace=60"],
         ],
     },
