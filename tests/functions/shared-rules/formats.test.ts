@@ -1,0 +1,150 @@
+// Names and formats that both the scripts and the TypeScript write or read. Each table tests both sides.
+import assert from "node:assert/strict";
+import { createHash } from "crypto";
+import * as fs from "fs";
+import * as path from "path";
+
+import { BASE_UID, formatPointName, parsePointName } from "../../../archiver/catalogue/names";
+import { fact, recordFact } from "../../../archiver/facts";
+import { OPERATIONS } from "../../../archiver/store/operations";
+import { isRollbackAlarm, parseMembership } from "../../../cli/cluster/membership";
+import { COPY_NAME } from "../../../cli/cluster/old-members";
+import { checkSnapshot } from "../../../cli/commands/snapshot";
+import { parseQuantity } from "../../../components/etcd-cluster/config/quantity";
+import * as names from "../../../components/etcd-cluster/names";
+import { keepCommand } from "../../../components/etcd-cluster/recovery/kept-volumes";
+import { fresh, learner, Shell, voter } from "../../support/shell/functions";
+
+describe("the scripts and the TypeScript agree on", () => {
+    it("names, ports and limits", () => {
+        const { recoveryRequest, commandRequest } = names.namesOf("set");
+        const values: Record<string, string | number> = {
+            $CLIENT_PORT: names.CLIENT_PORT,
+            $PEER_PORT: names.PEER_PORT,
+            $METRICS_PORT: names.METRICS_PORT,
+            $MAX_REPLICAS: names.MAX_REPLICAS,
+            $PASSWORD_KEY: names.PASSWORD_KEY,
+            $COMMAND_NAME: commandRequest,
+            $RECOVER_FROM: names.RECOVER_FROM,
+            $STORAGE_SIZE: names.STORAGE_SIZE,
+            "$(pod_host 2)": names.memberHost("set", 2, "default", "cluster.local"),
+            "$(STABLE_ADDRESSES=yes pod_host 2)": names.stableHost("set", 2, "default", "cluster.local"),
+        };
+        const { out } = new Shell(["member/start"])
+            .with({ MAX_REPLICAS: "", SERVICE_NAME: "set", REQUEST_NAME: recoveryRequest })
+            .run(`printf '%s\\n' ${Object.keys(values).join(" ")}`);
+        assert.deepEqual(out, Object.values(values).map(String));
+    });
+
+    it("the alarm of a rollback", () => {
+        const { out } = new Shell(["lib/env"]).run('echo "$ROLLBACK_ALARM"');
+        assert.deepEqual(parseMembership(out[0]!).alarms.map(isRollbackAlarm), [true]);
+    });
+
+    it("the snapshot of a migration", () => {
+        assert.ok(new Shell(["member/start"]).succeeds(`REQUEST='0 nonce ${COPY_NAME}'; preflight_awaits_migration`));
+    });
+
+    it("the fields of the member list", () => {
+        for (const line of [voter(0), learner(1), fresh(2)]) {
+            const { id, name, peerUrls, clientUrls, isLearner } = parseMembership(line).members[0]!;
+            const { out } = new Shell(["lib/env"]).run(
+                `for field in id name peer-urls client-urls learner; do echo "=$(membership_get $field '${line}')"; done`,
+            );
+            assert.deepEqual(
+                out,
+                [id, name, peerUrls, clientUrls, isLearner].map((field) => `=${String(field)}`),
+            );
+        }
+    });
+
+    it("the value of confirmKeptVolumes", () => {
+        const pvcs = [
+            { name: "datadir-set-0", uid: "0b2c1234-0000-4000-8000-000000000000" },
+            { name: "datadir-set-2", uid: "00000001-aaaa-4000-8000-000000000000" },
+        ];
+        const rows = pvcs.map(({ name, uid }) => `${name} ${uid}`);
+        const { out } = new Shell(["lib/env"]).run('kube() { echo "$LIST"; }; kept_command', rows);
+        const expected = "pulumi config set --plaintext confirmKeptVolumes 0-0b2c1234,2-00000001 && pulumi up";
+        assert.deepEqual([out[0], keepCommand(pvcs.map((metadata) => ({ metadata })))], [expected, expected]);
+    });
+
+    it("the bytes of a volume's size", () => {
+        const SIZES = {
+            "1000": 1000,
+            "2k": 2e3,
+            "2Ki": 2048,
+            "1.5Gi": 1.5 * 2 ** 30,
+            "1G": 1e9,
+            "1e9": 1e9,
+            "5000m": 5,
+        };
+        for (const [text, bytes] of Object.entries(SIZES)) {
+            const { out } = new Shell(["lib/env"]).run(
+                `printf 'less - ${bytes - 1}\\nequal - ${bytes}\\n' | pvc_smaller_than capacity ${text}`,
+            );
+            assert.deepEqual([out, parseQuantity(text)], [["less "], bytes], text);
+        }
+    });
+
+    it("the names of backups and bases", () => {
+        const moment = { time: Date.parse("2026-11-27T03:00:00Z"), revision: 42 };
+        for (const [start, isBase] of Object.entries({ "0b2c0000": false, "0000000a": false, [BASE_UID]: true })) {
+            const id = `${start}-0000-4000-8000-000000000000`;
+            const shell = new Shell(["backup/copy"]).has("facts", `taken 2026-11-27T03:00:00Z\nrevision 42\npod ${id}`);
+            const [name, ordinary] = shell
+                .with({ WORK_DIR: shell.folder, DESTINATION: "/backup" })
+                .run("step_backup_name; echo; step_backup_name | names_with_bases none").out;
+            assert.deepEqual(
+                [name, parsePointName(name!), ordinary === undefined],
+                [formatPointName(moment, id), { ...moment, id }, isBase],
+            );
+        }
+    });
+
+    it("the facts that the containers of a restore exchange", () => {
+        const shell = new Shell(["backup/lib/facts"]);
+        process.env.WORK_DIR = shell.folder;
+        try {
+            shell.with({ WORK_DIR: shell.folder }).run("facts_set life old; facts_set doing 'two words'");
+            recordFact("life", "new");
+            recordFact("life-time", "other");
+            for (const [key, value] of Object.entries({ life: "new", doing: "two words", missing: "" })) {
+                assert.deepEqual([shell.run(`facts_get ${key}`).out.join(), fact(key)], [value, value]);
+            }
+        } finally {
+            delete process.env.WORK_DIR;
+        }
+    });
+
+    it("the fingerprint of an encryption key", async () => {
+        const expected = createHash("sha256").update("the key").digest("hex").slice(0, 16);
+        for (const key of ["the key", "the key\r", "the \nkey\n"]) {
+            const shell = new Shell(["backup/lib/archive"]).has("secrets/backup-key/key", key);
+            process.env.SECRETS_DIR = path.join(shell.folder, "secrets");
+            const { value } = await OPERATIONS.keys()
+                .next()
+                .finally(() => delete process.env.SECRETS_DIR);
+            assert.deepEqual([shell.run('archive_fingerprint "$KEY_DIR/key"').out[0], value], [expected, expected]);
+        }
+    });
+
+    it("the hash at the end of a snapshot", async () => {
+        const database = Buffer.alloc(1024, "data");
+        const snapshot = Buffer.concat([database, createHash("sha256").update(database).digest()]);
+        const FILES: [Buffer, RegExp][] = [
+            [snapshot, /^$/],
+            [database, /has no hash at its end/],
+            [snapshot.subarray(0, -1), /has no hash at its end/],
+            [snapshot.subarray(512), /is damaged/],
+        ];
+        for (const [content, problem] of FILES) {
+            const shell = new Shell(["lib/env"]);
+            const file = path.join(shell.folder, "snapshot.db");
+            fs.writeFileSync(file, content);
+            assert.match(shell.run(`snapshot_etcdutl() { :; }; snapshot_check ${file}`).out.join(), problem);
+            const inCommand = checkSnapshot(file).then(() => "");
+            assert.match(await inCommand.catch((error: Error) => error.message), problem);
+        }
+    });
+});
