@@ -11,7 +11,7 @@ describe("a member that removes itself", () => {
     const pod = () => new Shell(["member/pre-stop"], 3).has("data/member-id", "a3");
     const steps = (code: string) =>
         pod().run(
-            `etcd_http_get() { :; }\ntransfer_leadership() { :; }\netcd_read_members() { :; }\nmembership_remove() { echo "removes $2"; }\n${code}\nremove_next a3`,
+            `etcd_http_get() { :; }\nleadership_transfer() { :; }\netcd_read_members() { :; }\nmembership_remove() { echo "removes $2"; }\n${code}\nscale_down_take_turn a3`,
             FOUR,
         );
 
@@ -30,7 +30,7 @@ describe("a member that removes itself", () => {
     });
 
     it("does not treat silence as its removal", () => {
-        assert.equal(pod().succeeds(`${failing("etcd_http_get")}\nis_removed`), false);
+        assert.equal(pod().succeeds(`${failing("etcd_http_get")}\nscale_down_is_removed`), false);
     });
 
     it("is stopped at the deadline, and no sooner", () => {
@@ -46,7 +46,7 @@ describe("a member that removes itself", () => {
 describe("a surplus member that does not remove itself", () => {
     const reconcile = (shell: Shell, code: string) =>
         shell.run(
-            `etcd_http_get() { :; }\netcd_read_members() { :; }\n${named("membership_remove")}\n${code}\nsurplus_reconcile || echo again`,
+            `etcd_http_get() { :; }\netcd_read_members() { :; }\n${named("membership_remove")}\n${code}\nscale_down_reconcile || echo again`,
             FOUR,
         );
 

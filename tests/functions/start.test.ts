@@ -465,7 +465,7 @@ describe("member/pre-stop.sh", () => {
     });
 
     it("asks every ordinal that may exist", () => {
-        const maxPods = (code: string) => new Shell(STOP, 3).run(`${code}\nmax_pods`).out.join();
+        const maxPods = (code: string) => new Shell(STOP, 3).run(`${code}\nscale_down_max_pods`).out.join();
         assert.deepEqual(["STS_PODS=2", "STS_PODS=7", "STS_REPLICAS=6", "unset STS_PODS STS_REPLICAS"].map(maxPods), [
             "4",
             "7",
@@ -475,7 +475,7 @@ describe("member/pre-stop.sh", () => {
     });
 
     it("trusts only members of its data's cluster", () => {
-        const asks = 'etcd_ask_others() { echo "$*"; }\nask_cluster';
+        const asks = 'etcd_ask_others() { echo "$*"; }\nscale_down_ask_cluster';
         assert.deepEqual(new Shell(STOP, 3).has("data/cluster-id", "c1").run(asks).out, ["4 c1 --ignore-corruption"]);
     });
 
@@ -499,7 +499,7 @@ describe("member/pre-stop.sh", () => {
 
     it("exits on time even if a step hangs", () => {
         const ends = (code: string) =>
-            new Shell(STOP, 3).run(`sleep() { command sleep 0.1; }\nLIMIT=1\n${code}\nmain; echo ended`);
+            new Shell(STOP, 3).run(`sleep() { command sleep 0.1; }\nPRE_STOP_SECONDS=1\n${code}\nmain; echo ended`);
         const hangs = ends("stop_member() { echo begins >&2; command sleep 50 >/dev/null 2>&1; echo never >&2; }");
         assert.deepEqual(hangs.out, ["ended"]);
         assert.match(hangs.said, /exited with status 143; stopping etcd/);
