@@ -57,4 +57,4 @@ VETO_POLL_SECONDS=$((VETO_SECONDS * 2 / 5))  # every member polls at least twice
 VETO_OUTAGE_SECONDS=$((VETO_SECONDS / 4))    # a longer outage of the API server may have prevented a veto, so the period restarts
 AGREEMENT_SECONDS=$((VETO_SECONDS * 3 / 4))  # no recovery can have begun this soon after the cluster state named this generation
 MISMATCH_SECONDS=$((VETO_SECONDS / 2))       # the leader's time to repair a wrong cluster state, before a member is fenced
-EPOCH_SECONDS=600                            # a volume snapshot that is older than this is always detected as a rollback
+EPOCH_SECONDS=600                            # a rollback to a volume snapshot that is younger than this may go undetected
