@@ -56,10 +56,7 @@ databases_parse_metrics() {
 
 # databases_has_alarm NAME: whether any member has raised this alarm.
 databases_has_alarm() {
-    case $ALARMS in
-        *"alarm:$1"*) return 0 ;;
-    esac
-    return 1
+    text_contains "alarm:$1" "$ALARMS"
 }
 
 # databases_problem: prints the health problem or concurrent operation that forbids pausing a member, or nothing.

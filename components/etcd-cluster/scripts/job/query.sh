@@ -22,8 +22,5 @@ query_etcd() {
 
 # query_is_wrong_password: whether the last query_etcd failed on authentication.
 query_is_wrong_password() {
-    case $CTL_ERROR in
-        *'authentication failed'*) return 0 ;;
-    esac
-    return 1
+    text_contains 'authentication failed' "$CTL_ERROR"
 }

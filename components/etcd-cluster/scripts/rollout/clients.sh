@@ -88,9 +88,7 @@ PASSWORD
 # clients_set_role NAME ROLE DESIRED ROLES: grants ROLE if DESIRED is yes and revokes it if empty. ROLES are the current roles.
 clients_set_role() {
     local has=''
-    case $4 in
-        *" $2 "*) has=yes ;;
-    esac
+    if text_contains " $2 " "$4"; then has=yes; fi
     if [ "$has" = "$3" ]; then return 0; fi
     if [ -n "$3" ]; then
         etcd_ctl "$VOTER" user grant-role "$1" "$2" >/dev/null

@@ -24,10 +24,7 @@ logins_warning() {
     local user removed=''
     if [ ! -e "$STATE_DIR/cluster-state.$$" ] || logins_are_applied; then return 0; fi
     for user in $(cluster_state_get logins | cut -d ' ' -f 2-); do
-        case " $LOGINS " in
-            *" $user "*) ;;
-            *) removed="$removed $user" ;;
-        esac
+        if ! text_contains " $user " " $LOGINS "; then removed="$removed $user"; fi
     done
     if [ -n "$removed" ]; then
         printf ' These removed logins are still valid, until pulumi up reaches a quorum:%s.' "$removed"

@@ -81,10 +81,7 @@ volumes_retain() {
 # volumes_set_policy VOLUME POLICY: sets the reclaim policy of a PersistentVolume, if it exists.
 volumes_set_policy() {
     if kube patch persistentvolume "$1" --type=merge -p "{\"spec\":{\"persistentVolumeReclaimPolicy\":\"$2\"}}" >/dev/null; then return 0; fi
-    case $KUBE_ERROR in
-        *'(NotFound)'*) return 0 ;;
-    esac
-    return 1
+    text_contains '(NotFound)' "$KUBE_ERROR"
 }
 
 # volumes_replace_unready: replaces the outdated volume of a member that stays unready while all others serve. The volume may be
