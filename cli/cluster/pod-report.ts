@@ -36,8 +36,10 @@ export interface PodReport {
     clusterId?: string;
     generation?: string;
     freeBytes: number;
-    /** Quarantined data and the files of earlier restores, which a restore may replace. */
+    /** Quarantined data, which any restore may delete. */
     spareBytes?: number;
+    /** The directories of earlier restores, which only the restore of a backup deletes. */
+    leftoverBytes?: number;
     /** The size of an uploaded snapshot file, which only the next upload replaces. */
     uploadBytes?: number;
     certificateBegins?: Date;
@@ -60,7 +62,8 @@ sed 's/^/status /' /state/status 2>/dev/null
 stat -c 'status-time %Y' /state/status 2>/dev/null
 [ -e /state/auth-verified ] && echo was-up
 cd ${DATA_ROOT} && df -Pk . | awk 'NR == 2 { print "free", $4 }'
-du -sk set-aside incoming* backup-*.db/ 2>/dev/null | awk '{ sum += $1 } END { print "spare", sum + 0 }'
+du -sk set-aside 2>/dev/null | awk '{ print "spare", $1 }'
+du -sk incoming* backup-*.db/ 2>/dev/null | awk '{ sum += $1 } END { print "leftover", sum + 0 }'
 stat -c 'upload %s' snapshot.db 2>/dev/null
 ls default.etcd/member/wal/*.wal >/dev/null 2>&1 && echo data
 [ -e joining ] && echo joining
@@ -105,6 +108,7 @@ export function parseReport(text: string): PodReport {
         generation: value("life"),
         freeBytes: number("free") * 1024,
         spareBytes: number("spare") * 1024,
+        leftoverBytes: number("leftover") * 1024,
         uploadBytes: number("upload"),
         certificateBegins: own && new Date(own.validFrom),
         certificateEnds: own && new Date(own.validTo),

@@ -208,8 +208,10 @@ const OBSTACLES: Record<string, Code> = {
     CrashLoopBackOff: "crash-unknown",
     ErrImageNeverPull: "image",
     ErrImagePull: "image",
+    ImageInspectError: "image",
     ImagePullBackOff: "image",
     InvalidImageName: "image",
+    RegistryUnavailable: "image",
     Unschedulable: "unschedulable",
 };
 

@@ -16,8 +16,8 @@ export function refuseUnlessFitting(view: View, { name, report, claim }: Member,
         return;
     }
     const needed = isFile ? 2 * size + RESERVE_BYTES : size + (report.hasData ? MARGIN_BYTES : RESERVE_BYTES);
-    const { freeBytes, spareBytes = 0, uploadBytes = 0 } = report;
-    const missing = needed - freeBytes - spareBytes - (isFile ? uploadBytes : 0);
+    const { freeBytes, spareBytes = 0, leftoverBytes = 0, uploadBytes = 0 } = report;
+    const missing = needed - freeBytes - spareBytes - (isFile ? uploadBytes : leftoverBytes);
     if (missing > 0 && !isFile && missing <= uploadBytes) {
         const deletion = view.cluster.kubectlCommand(`exec ${name} -c etcd -- /toolbox/rm ${DATA_ROOT}/snapshot.db`);
         throw new Refusal(

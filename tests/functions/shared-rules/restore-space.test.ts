@@ -17,6 +17,7 @@ const CASES: [source: "backup" | "file", directories: Record<string, number>, ne
     ["file", {}, 344],
     ["file", { "default.etcd": 500 }, 344],
     ["file", { "default.etcd": 500, "set-aside": 30 }, 314],
+    ["file", { "incoming-uid": 20, "backup-nonce.db": 40 }, 344],
 ];
 
 /** Runs `code` on a volume whose directories record their own size. */

@@ -32,6 +32,8 @@ const CASES: [Evidence, string, Code][] = [
     [{ waiting: "ImagePullBackOff" }, "image", "image"],
     [{ waiting: "InvalidImageName" }, "image", "image"],
     [{ waiting: "ErrImageNeverPull" }, "image", "image"],
+    [{ waiting: "RegistryUnavailable" }, "image", "image"],
+    [{ waiting: "ImageInspectError" }, "image", "image"],
     [{ waiting: "CreateContainerConfigError" }, "start", "other"],
     [{ unschedulable: "0/3 nodes are available" }, "scheduling", "unschedulable"],
     [{ refusal: "is forbidden: exceeded quota" }, "admission", "pod-refused"],
