@@ -12,6 +12,9 @@ import type { Location } from "./location";
 
 const describe = (target?: Target): string => (target ? `${target.server} (${target.id})` : "no cluster");
 
+/** The ID alone is not enough, because clusters may share a CA, as minikube's profiles do. */
+const isSame = (one?: Target, other?: Target): boolean => one?.id === other?.id && one?.server === other?.server;
+
 /**
  * The provider runs in the project's directory. An explicit one records the KUBECONFIG of its last update, which may be a list of
  * files or belong to another machine. The environment then supplies the kubeconfig, as it does in the next update.
@@ -41,7 +44,7 @@ export function requireProviderCluster(location: Location, selection: Selection)
     const provider = resolveProvider(location);
     const provided = targetOf(provider);
     const selected = targetOf(chooseAccess(location, selection));
-    if (provided?.id === selected?.id) {
+    if (isSame(provided, selected)) {
         return provided;
     }
     const problem = `kubectl would use ${describe(selected)}, but the provider of stack ${location.stack.name} uses ${describe(provided)}.`;

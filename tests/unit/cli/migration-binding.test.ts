@@ -108,6 +108,15 @@ describe("the options of a procedure", () => {
         assert.ok(await accepts(check({ kubeconfig: file("west") }, file("west"))));
     });
 
+    it("are refused if they select another server with the same CA, as a second minikube profile does", async () => {
+        const sharing = (server: string) =>
+            kubeconfig(server).replaceAll('"server"', '"certificate-authority-data":"Y2E=","server"');
+        fs.writeFileSync(file("profiles"), sharing("east"));
+        process.env.KUBECONFIG = file("profiles");
+        await assert.rejects(check({ context: "test" }), /test.east.*prod.east.*Omit --context/);
+        assert.ok(await accepts(check({ kubeconfig: file("profiles") }, sharing("east"))));
+    });
+
     it("get a command if the stack names no context", async () => {
         const location = { stack: { name: "old" }, provider: {} } as Location;
         assert.throws(
