@@ -15,6 +15,8 @@ import { isDefaultProvider, type Place, type Resource, type State } from "./stat
 export interface Location extends Place {
     stack: Stack;
     provider: ProviderSettings;
+    /** The settings of the last update, if `provider` is from the config. `pulumi refresh` and `destroy` use these. */
+    recordedProvider?: ProviderSettings;
     hasDefaultProvider: boolean;
     /** Whether `etcdStack` has created the cluster, so that config keys change it. */
     isConfigured: boolean;
@@ -60,21 +62,24 @@ async function locateComponent(stack: Stack, state: State, component: Resource):
     const recorded = state.providerOf(component);
     const hasDefaultProvider = recorded === undefined || isDefaultProvider(recorded);
     const { kubeconfig, context, cluster } = recorded?.inputs ?? {};
-    if ([kubeconfig, context, cluster].includes(null)) {
+    const isEncrypted = [kubeconfig, context, cluster].includes(null);
+    if (isEncrypted) {
         log(
             `note: Pulumi cannot decrypt the provider's settings, so this tries your own kubeconfig. ${NEEDS_PASSPHRASE}`,
         );
     }
+    const inState = {
+        kubeconfig: kubeconfig || undefined,
+        context: context || undefined,
+        cluster: cluster || undefined,
+    };
     const configured = hasDefaultProvider && stack.project ? await readProviderConfig(stack) : undefined;
     const layout = component === state.configured ? state.pin : undefined;
     return {
         ...state.placeOf(component)!,
         stack: stack.withLayout(layout ?? {}),
-        provider: configured ?? {
-            kubeconfig: kubeconfig || undefined,
-            context: context || undefined,
-            cluster: cluster || undefined,
-        },
+        provider: configured ?? inState,
+        recordedProvider: configured && recorded && !isEncrypted ? inState : undefined,
         hasDefaultProvider,
         isConfigured: layout !== undefined,
         targets: state.printedTargets(component),

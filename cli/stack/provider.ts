@@ -45,6 +45,7 @@ export function requireProviderCluster(location: Location, selection: Selection)
     const provided = targetOf(provider);
     const selected = targetOf(chooseAccess(location, selection));
     if (isSame(provided, selected)) {
+        requireRecordedCluster(location, provided);
         return provided;
     }
     const problem = `kubectl would use ${describe(selected)}, but the provider of stack ${location.stack.name} uses ${describe(provided)}.`;
@@ -59,4 +60,24 @@ export function requireProviderCluster(location: Location, selection: Selection)
             ? `Pulumi does not get --kubeconfig. Omit that option, or if the file leads to this stack's cluster, first run: export KUBECONFIG=${quoted(selection.kubeconfig)}`
             : "Omit --context and --kubeconfig.";
     throw new Refusal(`${problem} ${remedy}`);
+}
+
+/**
+ * Refuses if `pulumi refresh` and `destroy` would act on another cluster than the one that kubectl checks. The message does not
+ * advise an update, because during `migrate back` that could let both etcd clusters take writes.
+ */
+function requireRecordedCluster(location: Location, provided?: Target): void {
+    const provider = location.recordedProvider;
+    const recorded = provider && targetOf(resolveProvider({ ...location, provider }));
+    if (!provider || isSame(recorded, provided)) {
+        return;
+    }
+    const context = provider.context === undefined ? "the current context" : `context ${provider.context}`;
+    const remedy =
+        provider.kubeconfig === undefined
+            ? `Run export KUBECONFIG=FILE, with a file in which ${context} leads to the stack's cluster. If the config is wrong, revert`
+            : "Restore the kubeconfig of that update if its file has changed. Revert";
+    throw new Refusal(
+        `the config of stack ${location.stack.name} selects ${describe(provided)}, but pulumi refresh and destroy keep the settings of the last update, which select ${describe(recorded)}. ${remedy} any change to kubernetes:kubeconfig, kubernetes:context and kubernetes:cluster.`,
+    );
 }

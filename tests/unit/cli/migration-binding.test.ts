@@ -7,8 +7,11 @@ import * as path from "path";
 import { requireSameObjects } from "../../../cli/migration/binding";
 import type { Migration } from "../../../cli/migration/progress";
 import { requireProviderCluster } from "../../../cli/stack/provider";
-import type { Location } from "../../../cli/stack/location";
+import { locateInState, type Location } from "../../../cli/stack/location";
+import type { Stack } from "../../../cli/stack/stack";
+import { State } from "../../../cli/stack/state";
 import { Refusal } from "../../../cli/support/errors";
+import { COMPONENT_TYPE } from "../../../components/etcd-cluster/names";
 
 const accepts = (check: Promise<unknown>) =>
     check.then(
@@ -115,6 +118,40 @@ describe("the options of a procedure", () => {
         process.env.KUBECONFIG = file("profiles");
         await assert.rejects(check({ context: "test" }), /test.east.*prod.east.*Omit --context/);
         assert.ok(await accepts(check({ kubeconfig: file("profiles") }, sharing("east"))));
+    });
+
+    /** Checks a stack whose last update had the `recorded` settings, and whose config has context prod and `kubeconfig`. */
+    async function checkAfterUpdate(recorded: object, kubeconfig?: string) {
+        const urn = (type: string, name: string) => `urn:pulumi:new::etcd::${type}::${name}`;
+        const resource = (type: string, name: string, more: object) => ({ type, urn: urn(type, name), ...more });
+        const provider = resource("pulumi:providers:kubernetes", "default", { id: "1", inputs: recorded });
+        const component = resource(COMPONENT_TYPE, "etcd", { inputs: { name: "db", namespace: "shop" } });
+        const child = resource("kubernetes:core/v1:ConfigMap", "etcd-formation", {
+            parent: component.urn,
+            provider: `${provider.urn}::1`,
+        });
+        const state = new State(JSON.stringify({ deployment: { resources: [provider, component, child] } }));
+        const stack = {
+            name: "new",
+            project: { directory },
+            withLayout: () => stack,
+            readConfig: async () => ({ "kubernetes:context": "prod", "kubernetes:kubeconfig": kubeconfig }),
+        } as unknown as Stack;
+        return requireProviderCluster(await locateInState(stack, state, {}), {});
+    }
+
+    it("are refused until the settings in the state lead to the same cluster as the config", async () => {
+        const moved = () => checkAfterUpdate({ context: "prod" }, file("west"));
+        await assert.rejects(moved(), /prod.west.*refresh.*prod.east.*export KUBECONFIG=.*context prod/);
+        process.env.KUBECONFIG = file("west");
+        assert.ok(await accepts(moved()));
+        await assert.rejects(checkAfterUpdate({}), /current context/);
+        await assert.rejects(checkAfterUpdate({ context: "prod", kubeconfig: file("east") }), /Revert/);
+    });
+
+    it("are accepted if the config names the recorded cluster in another way, or the record is encrypted", async () => {
+        assert.ok(await accepts(checkAfterUpdate({ context: "prod", kubeconfig: "copy" }, file("east"))));
+        assert.ok(await accepts(checkAfterUpdate({ context: "prod", kubeconfig: null }, file("west"))));
     });
 
     it("get a command if the stack names no context", async () => {
