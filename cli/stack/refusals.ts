@@ -2,7 +2,7 @@
 import { Refusal } from "../support/errors";
 import { quoted } from "../support/output";
 import type { Stack } from "./stack";
-import { targetArguments, type Resource } from "./state";
+import { nameOf, targetArguments, type Resource } from "./state";
 
 /** Refuses if the program overrides one of the config `paths` that a procedure will change. `command` runs that procedure. */
 export function refuseArguments({ layout }: Stack, paths: string[], command: string): void {
@@ -55,7 +55,16 @@ export async function refuseOtherDeletions(stack: Stack): Promise<void> {
 
 /** Refuses if other resources depend on the component, because Pulumi would destroy it only together with them. */
 export async function refuseDependents(stack: Stack): Promise<void> {
-    const { dependents } = await stack.readState();
+    const { configured, dependents } = await stack.readState();
+    const children = dependents.filter(({ parent }) => parent === configured?.urn);
+    if (children.length > 0) {
+        // A resource's URN changes with its parent, and so do those of its own children. The patterns match both URNs.
+        const patterns = dependents.map((each) => ({ ...each, urn: `**${each.type}::${nameOf(each)}` }));
+        throw new Refusal(
+            `these resources of your program have the new cluster as their parent:${listOf(children)}\nReplace their option parent: CLUSTER with aliases: [{ parent: CLUSTER }], give them any provider that they inherited, apply only that, and run this again.`,
+            updateOf(stack, patterns),
+        );
+    }
     if (dependents.length > 0) {
         throw new Refusal(
             `these resources of your program depend on the new cluster:${listOf(dependents)}\nPoint them at the old cluster in the program, apply only that, and run this again.`,

@@ -51,7 +51,7 @@ export class Stack {
         }
     }
 
-    /** Decrypts the state only if a secret locates a cluster, because that may need a passphrase. If that fails, the secrets stay encrypted. */
+    /** Decrypts the state only if a secret locates a cluster or its objects, because that may need a passphrase. If that fails, the secrets stay encrypted. */
     async readState(): Promise<State> {
         const state = new State(await this.read(["stack", "export"]));
         const decrypted = state.needsSecrets ? await this.run(["stack", "export", "--show-secrets"]) : undefined;

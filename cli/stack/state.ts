@@ -33,7 +33,39 @@ function revealSecret(_: string, value: unknown): unknown {
     return signature === SECRET ? JSON.parse(plaintext, revealSecret) : value;
 }
 
-const nameOf = ({ urn }: Resource): string => urn.split("::").slice(3).join("::");
+export const nameOf = ({ urn }: Resource): string => urn.split("::").slice(3).join("::");
+
+/** What follows the component's name in the names of its random, tls and Stash children, which have no labels. */
+const ROLES: Record<string, RegExp> = {
+    random: /^-(cluster-token|root-password|recovery|jwt-key(-\d+)?|client-.+-\d+)$/,
+    tls: /^-(tls|ca(-\d+)?|client-.+-\d+)$/,
+    pulumi: /^-(complete|default-images|(knows-)?first-state|rolled-out|single-member|storage-(migration|size)|tls-lifetime|token-type|ca(-\d+)?-first-expiry)$/,
+};
+
+/** A Kubernetes object's labels. They are null while encrypted, as with a secret in `commonLabels`. */
+function recordedLabels({ inputs }: Resource): Record<string, string> | null {
+    const { metadata = {} } = (inputs ?? {}) as { metadata?: { labels?: Record<string, string> | null } | null };
+    const { labels = {} } = metadata ?? { labels: null };
+    return labels;
+}
+
+/** Whether the component has registered this resource. A program may give it other children, of any type and name. */
+function isOwnChild(component: Resource, child: Resource): boolean {
+    const name = nameOf(component);
+    if (child.parent !== component.urn || !`${nameOf(child)}-`.startsWith(`${name}-`)) {
+        return false;
+    }
+    if (!child.type.startsWith("kubernetes:")) {
+        return ROLES[child.type.split(":")[0]!]?.test(nameOf(child).slice(name.length)) ?? false;
+    }
+    // The cluster-state ConfigMap keeps the labels of the version that created it. Pulumi destroys nothing that it cannot decrypt.
+    const labels = recordedLabels(child);
+    if (nameOf(child) === namesOf(name).clusterState || labels === null) {
+        return true;
+    }
+    // A program may copy the members' selector to its own objects, so that alone is not enough.
+    return labels["k8s-app"] === component.inputs?.name && "app.kubernetes.io/component" in labels;
+}
 
 export const isDefaultProvider = (resource: Resource): boolean =>
     resource.type.startsWith("pulumi:providers:") && /^default(_|$)/.test(nameOf(resource));
@@ -68,7 +100,8 @@ export class State {
     get needsSecrets(): boolean {
         return this.components.some((component) => {
             const { kubeconfig, context, cluster } = this.providerOf(component)?.inputs ?? {};
-            return [component.inputs?.namespace, kubeconfig, context, cluster].includes(null);
+            const labels = this.own(component).map(recordedLabels);
+            return [component.inputs?.namespace, kubeconfig, context, cluster, ...labels].includes(null);
         });
     }
 
@@ -89,16 +122,12 @@ export class State {
         return this.resources.find(({ urn, id }) => `${urn}::${id}` === reference);
     }
 
-    /** The component, the children that it has registered, and its pin. A program may give it other children. */
+    /** The component, the children that it has registered, and its pin. */
     own(component = this.configured): Resource[] {
-        const isChild = (each: Resource): boolean =>
-            component !== undefined &&
-            each.parent === component.urn &&
-            /^(kubernetes|random|tls|pulumi):/.test(each.type) &&
-            `${nameOf(each)}-`.startsWith(`${nameOf(component)}-`);
         const hasPin = component === this.configured;
         return this.resources.filter(
-            (each) => each === component || isChild(each) || (hasPin && each.type === PIN_TYPE),
+            (each) =>
+                each === component || (component && isOwnChild(component, each)) || (hasPin && each.type === PIN_TYPE),
         );
     }
 

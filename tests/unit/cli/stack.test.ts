@@ -19,7 +19,7 @@ const stateOf = (...resources: Resource[]) => new State(JSON.stringify({ deploym
 
 describe("a stack's state", () => {
     const component = resource(COMPONENT_TYPE, "etcd");
-    const child = resource("kubernetes:apps/v1:StatefulSet", "etcd", { parent: component.urn });
+    const child = resource("kubernetes:core/v1:ConfigMap", "etcd-formation", { parent: component.urn });
     const eks = resource("eks:index:Cluster", "main");
 
     it("does not count a child that the program has added as the component's", () => {
@@ -39,7 +39,7 @@ describe("a stack's state", () => {
                 component,
                 child,
                 second,
-                resource(child.type, name, { parent: second.urn }),
+                resource(child.type, `${name}-formation`, { parent: second.urn }),
             ).printedTargets();
         };
         assert.match(beside("orders"), /EtcdCluster\$\*\*::etcd-\*'$/);
