@@ -23,6 +23,27 @@ export default tseslint.config(
         files: ["tools/**"],
         rules: { "no-restricted-imports": ["error", { patterns: ["**/tests/**"] }] },
     },
+    {
+        files: ["archiver/**/*.ts", "cli/**/*.ts", "components/**/*.ts", "stacks/**/*.ts"],
+        rules: {
+            "no-restricted-syntax": [
+                "error",
+                {
+                    selector:
+                        "ExpressionStatement > :matches(AwaitExpression, UnaryExpression[operator='void']) > :matches(LogicalExpression, ConditionalExpression)",
+                    message: "Use if for a side effect.",
+                },
+                {
+                    selector: "AwaitExpression > LogicalExpression[operator='&&']",
+                    message: "Use if in place of await (a && b()).",
+                },
+                {
+                    selector: "VariableDeclarator[id.type='ArrayPattern'][init.type='ArrayExpression']",
+                    message: "Declare each variable by itself.",
+                },
+            ],
+        },
+    },
     { files: ["**/*.cjs", "cli/bin/etcd-cluster"], rules: { "@typescript-eslint/no-require-imports": "off" } },
     {
         // A component that prints bypasses the engine; pulumi.log reaches every front end.

@@ -2,7 +2,16 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../components";
-import { HIDDEN, KEYS, normalized, omitUndefined, problemsOf, throwIfAny, type Key, type Problem } from "../components/etcd-cluster/for-stacks";
+import {
+    HIDDEN,
+    KEYS,
+    normalized,
+    omitUndefined,
+    problemsOf,
+    throwIfAny,
+    type Key,
+    type Problem,
+} from "../components/etcd-cluster/for-stacks";
 import { Project } from "./project";
 
 const isSetting = (key: string): key is Key => KEYS.includes(key as Key);

@@ -6,7 +6,15 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { explicitProviderOf, providerSettingsOf, quoted, resourceHook, unknownOutput, withHooks, type ProviderSettings } from "../components/etcd-cluster/for-stacks";
+import {
+    explicitProviderOf,
+    providerSettingsOf,
+    quoted,
+    resourceHook,
+    unknownOutput,
+    withHooks,
+    type ProviderSettings,
+} from "../components/etcd-cluster/for-stacks";
 import { targetOf, type Target } from "./kubeconfig";
 import { PIN_TYPE, type ConfigLayout } from "./records";
 

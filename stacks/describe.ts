@@ -4,7 +4,13 @@ import * as fs from "fs";
 import type * as pulumi from "@pulumi/pulumi";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../components";
-import { explicitProviderOf, known, providerSettingsOf, SETTINGS, type Key } from "../components/etcd-cluster/for-stacks";
+import {
+    explicitProviderOf,
+    known,
+    providerSettingsOf,
+    SETTINGS,
+    type Key,
+} from "../components/etcd-cluster/for-stacks";
 import { RESOURCE_NAME, type ConfigLayout, type Description } from "./records";
 
 /**

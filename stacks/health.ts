@@ -6,7 +6,14 @@ import type { V1Pod } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdCluster } from "../components";
-import { connectTo, hasEngine, membersOf, REFRESHING_UPDATE, reportIgnoredRestart, tryRequest } from "../components/etcd-cluster/for-stacks";
+import {
+    connectTo,
+    hasEngine,
+    membersOf,
+    REFRESHING_UPDATE,
+    reportIgnoredRestart,
+    tryRequest,
+} from "../components/etcd-cluster/for-stacks";
 
 /** Warns if members are not Ready after the update. Stays silent if the API server does not answer. */
 export function warnIfUnhealthy(cluster: EtcdCluster): void {

@@ -14,7 +14,18 @@ import { readPendingChange } from "../cluster/pending-change";
 import type { Metrics } from "../cluster/pod-report";
 import { describeRequest, findPendingRequest } from "../cluster/recovery-request";
 import { findReplacement, type Replacement } from "../cluster/replacement";
-import { desiredReplicas, findObject, hasAlarm, memberReason, quotaBytes, readView, rolloutState, type ArchiveState, type Member, type View } from "../cluster/view";
+import {
+    desiredReplicas,
+    findObject,
+    hasAlarm,
+    memberReason,
+    quotaBytes,
+    readView,
+    rolloutState,
+    type ArchiveState,
+    type Member,
+    type View,
+} from "../cluster/view";
 import { overdueFinding } from "../doctor/backups";
 import { EXIT } from "../support/errors";
 import { formatAge, formatSize, print, printable, table, type OutputOptions } from "../support/output";

@@ -1,7 +1,13 @@
 /** The advice for the volumes that `pulumi destroy` has kept. */
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 
-import { confirmationCommand, deletionArguments, keepCommand, ordinalsOf, selectorOf } from "../../components/etcd-cluster/for-cli";
+import {
+    confirmationCommand,
+    deletionArguments,
+    keepCommand,
+    ordinalsOf,
+    selectorOf,
+} from "../../components/etcd-cluster/for-cli";
 import { quorumSurvives } from "../cluster/evidence";
 import { keepsVolumes } from "../cluster/versions";
 import { findPvc, memberReason, type Member, type View } from "../cluster/view";

@@ -1,7 +1,14 @@
 /** Findings about the command itself: what it cannot see, and what an earlier run has left unfinished. */
 import { MAX_REPLICAS } from "../../components/etcd-cluster/for-cli";
 import { cannotSee, isHealthy, isUnseen } from "../cluster/evidence";
-import { describeRequest, findPendingRequest, findRequest, isCompleted, isRefused, type Request } from "../cluster/recovery-request";
+import {
+    describeRequest,
+    findPendingRequest,
+    findRequest,
+    isCompleted,
+    isRefused,
+    type Request,
+} from "../cluster/recovery-request";
 import type { Member, View } from "../cluster/view";
 import { printable, quoted } from "../support/output";
 import type { Advice, Found } from "./finding";

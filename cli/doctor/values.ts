@@ -1,6 +1,13 @@
 /** The values in the doctor's commands, so that they can be pasted. A word in capitals remains if the cluster does not show the value. */
 import { formatStamp } from "../../archiver/catalogue/names";
-import { canonicalSize, formatMi, memoryFor, parseQuantity, STORAGE_SIZE, volumeSizeFor } from "../../components/etcd-cluster/for-cli";
+import {
+    canonicalSize,
+    formatMi,
+    memoryFor,
+    parseQuantity,
+    STORAGE_SIZE,
+    volumeSizeFor,
+} from "../../components/etcd-cluster/for-cli";
 import { clusterTime, etcdTemplate, quotaBytes, type View } from "../cluster/view";
 import { findSurvivors } from "./quorum";
 

@@ -1,5 +1,13 @@
 /** The quota decides how large the new members' volumes and memory limit are. Many charts set one that their volumes cannot hold. */
-import { canonicalSize, formatMi, largestQuota, parseQuantity, size, volumeSizeFor, type EtcdOptions } from "../../components/etcd-cluster/for-cli";
+import {
+    canonicalSize,
+    formatMi,
+    largestQuota,
+    parseQuantity,
+    size,
+    volumeSizeFor,
+    type EtcdOptions,
+} from "../../components/etcd-cluster/for-cli";
 import { formatSize } from "../support/output";
 import type { Method } from "./method";
 import type { OwnSettings } from "./own-settings";

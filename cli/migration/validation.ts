@@ -1,5 +1,12 @@
 /** Validates the settings that the stack will have, with the component's own checks. */
-import { formatProblem, KEYS, problemsOf, resolve, type EtcdOptions, type PlainArgs } from "../../components/etcd-cluster/for-cli";
+import {
+    formatProblem,
+    KEYS,
+    problemsOf,
+    resolve,
+    type EtcdOptions,
+    type PlainArgs,
+} from "../../components/etcd-cluster/for-cli";
 import { argsOfConfig } from "../../stacks/config";
 import type { OwnSettings } from "./own-settings";
 import type { Derived } from "./settings";

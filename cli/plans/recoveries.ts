@@ -2,7 +2,16 @@
 import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import { relativeSelector } from "../archive/pod";
 import { byQuorum, cannotSee, isHealthy, isUnseen } from "../cluster/evidence";
-import { describeRequest, exactPurpose, findPendingRequest, findRequest, hasExpired, isCompleted, requestedOrdinal, type Request } from "../cluster/recovery-request";
+import {
+    describeRequest,
+    exactPurpose,
+    findPendingRequest,
+    findRequest,
+    hasExpired,
+    isCompleted,
+    requestedOrdinal,
+    type Request,
+} from "../cluster/recovery-request";
 import { takesRequests } from "../cluster/versions";
 import { findObject, hasAlarm, jobEndCondition, memberAt, memberReason, type Member, type View } from "../cluster/view";
 import { expiredOnMembers } from "../doctor/certificates";

@@ -1,10 +1,28 @@
 /** The plans that disrupt one member at a time: `restart` and `member replace`. */
 import { CONTAINER, REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
-import { byQuorum, byState, cannotSee, isHealthy, isLeaving, mayBeServing, quorumSurvives, quorumSurvivesForNow } from "../cluster/evidence";
+import {
+    byQuorum,
+    byState,
+    cannotSee,
+    isHealthy,
+    isLeaving,
+    mayBeServing,
+    quorumSurvives,
+    quorumSurvivesForNow,
+} from "../cluster/evidence";
 import { wrongMembers } from "../cluster/hashes";
 import { findPendingRequest } from "../cluster/recovery-request";
 import { findUnlockedJob } from "../cluster/versions";
-import { etcdTemplate, hasAlarm, leaderLast, memberAt, memberReason, rolloutState, type Member, type View } from "../cluster/view";
+import {
+    etcdTemplate,
+    hasAlarm,
+    leaderLast,
+    memberAt,
+    memberReason,
+    rolloutState,
+    type Member,
+    type View,
+} from "../cluster/view";
 import { Refusal } from "../support/errors";
 import { volumeDeletion, type Plan } from "./plan";
 

@@ -1,5 +1,5 @@
 /** All that the stack's program uses of the component, besides its public API. */
-export * from "./names";
+export { REFRESHING_UPDATE } from "./names";
 export { isRestricted } from "./settings/checks/load-balancer";
 export { EACH_SETTING, KEYS, SETTINGS } from "./settings/topics";
 export { normalized } from "./settings/validation/normalize";

@@ -3,7 +3,17 @@ import type { ResourceValidationArgs, ResourceValidationPolicy, StackValidationP
 import * as pulumi from "@pulumi/pulumi";
 
 import { isRestricted } from "../../components/etcd-cluster/for-stacks";
-import { backsUp, containersOf, covers, hasVariable, isDisruptionBudget, isStatefulSet, workloadOf, type LoadBalancerService, type Properties } from "./pods";
+import {
+    backsUp,
+    containersOf,
+    covers,
+    hasVariable,
+    isDisruptionBudget,
+    isStatefulSet,
+    workloadOf,
+    type LoadBalancerService,
+    type Properties,
+} from "./pods";
 
 const SECRET_NAME =
     /password|passwd|passphrase|(^|[-_])pass$|secret|token|credential|(api|private|access|jwt)[-_]?key/i;

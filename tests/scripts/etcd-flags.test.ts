@@ -6,7 +6,11 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { ALLOWED_FLAG_VERSIONS, flagConflicts, flagProblem } from "../../components/etcd-cluster/settings/formats/flags";
+import {
+    ALLOWED_FLAG_VERSIONS,
+    flagConflicts,
+    flagProblem,
+} from "../../components/etcd-cluster/settings/formats/flags";
 import { flagVariables } from "../../components/etcd-cluster/resources/server/flag-variables";
 import { waitFor } from "../support/shell/wait";
 

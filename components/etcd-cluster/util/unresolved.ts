@@ -5,7 +5,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { createRequire } from "module";
 
-
 /** The type without Outputs and Promises, at any depth. */
 export type Plain<T> = T extends pulumi.OutputInstance<unknown> | Promise<unknown>
     ? never

@@ -9,10 +9,10 @@ import { reasonToCopy } from "../../../cli/migration/method";
 import type { Source } from "../../../cli/migration/source";
 import { FULL } from "../../../cli/plans/reclaim";
 import { findPendingRequest } from "../../../cli/recovery/request";
-import { defragmentationOverdue } from "../../../components/etcd-cluster/monitoring/storage-alerts";
 import { STAMP } from "../../../components/etcd-cluster/names";
-import { GRACE_SECONDS } from "../../../components/etcd-cluster/pods/reserved-names";
-import { largestQuota } from "../../../components/etcd-cluster/storage/database-quota";
+import { defragmentationOverdue } from "../../../components/etcd-cluster/resources/monitoring/storage-alerts";
+import { GRACE_SECONDS } from "../../../components/etcd-cluster/settings/checks/pod-reserved-names";
+import { largestQuota } from "../../../components/etcd-cluster/settings/formats/database-quota";
 import { Shell } from "../../support/shell/functions";
 import { member, supported, view } from "../../support/unit/cli-view";
 

@@ -10,10 +10,10 @@ import { OPERATIONS } from "../../../archiver/store/operations";
 import { isRollbackAlarm, parseMembership } from "../../../cli/cluster/membership";
 import { COPY_NAME } from "../../../cli/cluster/old-members";
 import { checkSnapshot } from "../../../cli/commands/snapshot";
-import { parseQuantity } from "../../../components/etcd-cluster/config/quantity";
-import * as names from "../../../components/etcd-cluster/names";
-import { keepCommand } from "../../../components/etcd-cluster/recovery/kept-volumes";
+import { keepCommand } from "../../../components/etcd-cluster/settings/formats/kept-volumes";
+import { parseQuantity } from "../../../components/etcd-cluster/settings/values/quantity";
 import { fresh, learner, Shell, voter } from "../../support/shell/functions";
+import * as names from "../../../components/etcd-cluster/names";
 
 describe("the scripts and the TypeScript agree on", () => {
     it("names, ports and limits", () => {

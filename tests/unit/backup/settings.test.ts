@@ -20,7 +20,8 @@ const withBackup = (backup: object): EtcdClusterArgs => ({ backup: { schedule: "
 
 /** One line per problem, as the user reads it. */
 const messages = (args: EtcdClusterArgs) =>
-    formatProblems(problemsOf(args)).split("\n")
+    formatProblems(problemsOf(args))
+        .split("\n")
         .slice(1, -1)
         .map((line) => line.trim());
 

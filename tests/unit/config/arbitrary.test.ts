@@ -8,7 +8,11 @@ import * as fc from "fast-check";
 import type { EtcdClusterArgs } from "../../../components";
 import { memberAccess } from "../../../components/etcd-cluster/resources/members/rbac";
 import { rolloutAccess } from "../../../components/etcd-cluster/resources/rollout/rbac";
-import { caCertificate, caIssuer, memberCertificate } from "../../../components/etcd-cluster/resources/tls/cert-manager";
+import {
+    caCertificate,
+    caIssuer,
+    memberCertificate,
+} from "../../../components/etcd-cluster/resources/tls/cert-manager";
 import { disruptionBudget } from "../../../components/etcd-cluster/resources/members/disruption-budget";
 import { clusterStateConfigMap } from "../../../components/etcd-cluster/resources/members/cluster-state";
 import { egressPolicy, networkPolicy } from "../../../components/etcd-cluster/resources/network/policies";

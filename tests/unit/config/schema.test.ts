@@ -47,7 +47,10 @@ describe("the schema that Pulumi infers", () => {
             [name, type],
             ...Object.entries(type.properties ?? {}),
         ]);
-        assert.deepEqual(parts.filter(([, { description }]) => !description).map(([name]) => name), []);
+        assert.deepEqual(
+            parts.filter(([, { description }]) => !description).map(([name]) => name),
+            [],
+        );
     });
 
     it("has the values of the enums", () => {

@@ -51,6 +51,8 @@ async function update(args: EtcdClusterArgs, { before, remembered }: Stack = {})
                 isFirst: Promise.resolve(!before),
                 applied: () => assert.fail("no object is read"),
                 secrets: Promise.resolve([]),
+                hasMigrated: async () => false,
+                leavesWorkingStore: async () => false,
             }),
         );
     });

@@ -8,7 +8,11 @@ import { disruptionBudget } from "../../../components/etcd-cluster/resources/mem
 import { memberAccess } from "../../../components/etcd-cluster/resources/members/rbac";
 import { requestConfigMap } from "../../../components/etcd-cluster/resources/members/request";
 import { egressPolicy, networkPolicy } from "../../../components/etcd-cluster/resources/network/policies";
-import { clientService, headlessService, memberService } from "../../../components/etcd-cluster/resources/network/services";
+import {
+    clientService,
+    headlessService,
+    memberService,
+} from "../../../components/etcd-cluster/resources/network/services";
 import { rolloutJob } from "../../../components/etcd-cluster/resources/rollout/job";
 import { assertSelects, LABELS, podOf, statefulSetOf } from "../../support/unit/manifests";
 import { optionsOf } from "../../support/unit/options";

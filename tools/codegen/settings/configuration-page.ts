@@ -2,7 +2,12 @@
 import * as path from "path";
 
 import { TOPICS } from "../../../components/etcd-cluster/settings/topics";
-import { IN_PLACE, NO_RESTART, RESTARTS, type AnySetting } from "../../../components/etcd-cluster/settings/values/setting";
+import {
+    IN_PLACE,
+    NO_RESTART,
+    RESTARTS,
+    type AnySetting,
+} from "../../../components/etcd-cluster/settings/values/setting";
 import { fieldTable } from "./field-table";
 
 const INTRODUCTION = `# Configuration

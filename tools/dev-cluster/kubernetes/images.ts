@@ -10,7 +10,11 @@ import * as path from "path";
 
 import { pack, type Pack } from "tar-stream";
 
-import { DEFAULT_IMAGES, ETCD_REPOSITORY, FORMAT_5_IMAGES } from "../../../components/etcd-cluster/settings/formats/default-images";
+import {
+    DEFAULT_IMAGES,
+    ETCD_REPOSITORY,
+    FORMAT_5_IMAGES,
+} from "../../../components/etcd-cluster/settings/formats/default-images";
 import { ADOPTED_ETCD, CHART_ETCDS, ETCD, OTHER_ETCDS, VERSITYGW } from "../../toolchain/pins";
 import { KUBECTL_NEEDS } from "../../toolchain/releases";
 import { must } from "../../support/run";

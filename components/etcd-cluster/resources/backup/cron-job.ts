@@ -13,7 +13,16 @@ import { shortestInterval } from "../../settings/values/cron";
 import { cronJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment } from "../pods/pod";
 import { variables, type Variables } from "../pods/variables";
-import { backupAccount, etcdImageContainer, RESTORING_KEYS, storeContainer, storePod, withBackup, withWorkSpace, type RestoringOptions } from "./store-pod";
+import {
+    backupAccount,
+    etcdImageContainer,
+    RESTORING_KEYS,
+    storeContainer,
+    storePod,
+    withBackup,
+    withWorkSpace,
+    type RestoringOptions,
+} from "./store-pod";
 
 type Container = k8s.types.input.core.v1.Container;
 

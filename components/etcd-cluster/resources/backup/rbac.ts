@@ -1,7 +1,18 @@
 import { namesOf, PVC_TEMPLATE } from "../../names";
 import { input, isSet, type Options } from "../../settings/options";
 import { unforcedMetadata } from "../shared/metadata";
-import { access, accessFor, allPodNames, allPvcNames, desiredStateRules, EVENT_RULE, REVISION_RULE, rule, type Access, type Rules } from "../shared/rbac";
+import {
+    access,
+    accessFor,
+    allPodNames,
+    allPvcNames,
+    desiredStateRules,
+    EVENT_RULE,
+    REVISION_RULE,
+    rule,
+    type Access,
+    type Rules,
+} from "../shared/rbac";
 import { backupAccount, mayOwnVolume, withBackup } from "./store-pod";
 
 const patching = (jobs: string[]): Rules => (jobs.length === 0 ? [] : [rule("jobs.batch", ["get", "patch"], jobs)]);

@@ -20,7 +20,17 @@ import { scriptMounts, TOKEN_MOUNT, tokenVolume } from "../pods/volumes";
 import { PROGRAM_MOUNT, programVolume } from "./archiver-bundle";
 import { courier, programContainer, programTools } from "./archiver-containers";
 import { backupPod } from "./cron-job";
-import { backupAccount, etcdImageContainer, RESTORING_KEYS, storeContainer, storePod, withBackup, withWorkSpace, WORK, type RestoringOptions } from "./store-pod";
+import {
+    backupAccount,
+    etcdImageContainer,
+    RESTORING_KEYS,
+    storeContainer,
+    storePod,
+    withBackup,
+    withWorkSpace,
+    WORK,
+    type RestoringOptions,
+} from "./store-pod";
 
 /** A backstop for the scripts' timeouts: 20 minutes to download, 20 to copy, and 10 for the member's pod to start. */
 const DEADLINE_SECONDS = 3600;

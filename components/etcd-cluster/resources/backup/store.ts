@@ -3,7 +3,13 @@
  * scripts/backup/lib/store.sh reads the credentials from files.
  */
 import { hasIdentity } from "../../settings/formats/backup";
-import { EtcdS3Addressing, type EtcdBackup, type EtcdBackupAzure, type EtcdBackupGcs, type EtcdBackupS3 } from "../../settings/types/backup";
+import {
+    EtcdS3Addressing,
+    type EtcdBackup,
+    type EtcdBackupAzure,
+    type EtcdBackupGcs,
+    type EtcdBackupS3,
+} from "../../settings/types/backup";
 import type { Plain } from "../../util/unresolved";
 import { variables, type Variables } from "../pods/variables";
 

@@ -6,7 +6,17 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { backupLabelsOf, CLIENT_PORT, defragmentationLabelsOf, labelsOf, METRICS_PORT, namesOf, PEER_PORT, podLabelsOf, rolloutLabelsOf } from "../../names";
+import {
+    backupLabelsOf,
+    CLIENT_PORT,
+    defragmentationLabelsOf,
+    labelsOf,
+    METRICS_PORT,
+    namesOf,
+    PEER_PORT,
+    podLabelsOf,
+    rolloutLabelsOf,
+} from "../../names";
 import { resolved, type Options, type OptionsIn } from "../../settings/options";
 import type { Context } from "../shared/context";
 import { metadata } from "../shared/metadata";

@@ -1,7 +1,17 @@
 import { namesOf } from "../../names";
 import { CERT_MANAGER_GROUP } from "../../settings/formats/tls-issuer";
 import type { Options } from "../../settings/options";
-import { access, allPodNames, allPvcNames, desiredStateRules, EVENT_RULE, REVISION_RULE, rule, type Access, type Rules } from "../shared/rbac";
+import {
+    access,
+    allPodNames,
+    allPvcNames,
+    desiredStateRules,
+    EVENT_RULE,
+    REVISION_RULE,
+    rule,
+    type Access,
+    type Rules,
+} from "../shared/rbac";
 import { migrationRules } from "../storage/rbac";
 import { certificateObjects } from "../tls/cert-manager";
 

@@ -7,7 +7,13 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 import { labelsOf, PVC_TEMPLATE, STORAGE_MIGRATION } from "../../names";
-import { confirmationOf, confirmCommand, placementOf, TARGET_KEYS, type StorageTarget } from "../../settings/formats/storage-target";
+import {
+    confirmationOf,
+    confirmCommand,
+    placementOf,
+    TARGET_KEYS,
+    type StorageTarget,
+} from "../../settings/formats/storage-target";
 import { input, resolved, type Options } from "../../settings/options";
 import { canonicalSize } from "../../settings/values/quantity";
 import type { Context } from "../shared/context";

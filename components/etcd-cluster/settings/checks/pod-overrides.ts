@@ -2,8 +2,21 @@
 import type { Options } from "../options";
 import { isInteger, isRecord } from "../values/checks";
 import { HIDDEN, type Problem } from "../values/problem";
-import { ALLOWED_CONTAINER_FIELDS, ALLOWED_VARIABLE, RESERVED_CONTAINER_FIELDS, RESERVED_POD_FIELDS } from "./pod-reserved-fields";
-import { GRACE_SECONDS, PRIVATE_VOLUMES, RESERVED_CONTAINERS, RESERVED_INIT_CONTAINERS, RESERVED_PATHS, RESERVED_PORTS, RESERVED_VOLUMES } from "./pod-reserved-names";
+import {
+    ALLOWED_CONTAINER_FIELDS,
+    ALLOWED_VARIABLE,
+    RESERVED_CONTAINER_FIELDS,
+    RESERVED_POD_FIELDS,
+} from "./pod-reserved-fields";
+import {
+    GRACE_SECONDS,
+    PRIVATE_VOLUMES,
+    RESERVED_CONTAINERS,
+    RESERVED_INIT_CONTAINERS,
+    RESERVED_PATHS,
+    RESERVED_PORTS,
+    RESERVED_VOLUMES,
+} from "./pod-reserved-names";
 
 type Plain = Record<string, unknown>;
 

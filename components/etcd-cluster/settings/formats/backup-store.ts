@@ -1,5 +1,11 @@
 /** Validation for the fields of `backup.s3`, `backup.azure` and `backup.gcs`. */
-import { EtcdS3Addressing, EtcdS3Encryption, type EtcdBackupAzure, type EtcdBackupGcs, type EtcdBackupS3 } from "../types/backup";
+import {
+    EtcdS3Addressing,
+    EtcdS3Encryption,
+    type EtcdBackupAzure,
+    type EtcdBackupGcs,
+    type EtcdBackupS3,
+} from "../types/backup";
 import { isObjectName, isText } from "../values/checks";
 import { fieldConflicts, oneOf, type Fields } from "../values/fields";
 import type { Problem } from "../values/problem";

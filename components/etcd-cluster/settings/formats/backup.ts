@@ -4,7 +4,14 @@ import type * as pulumi from "@pulumi/pulumi";
 import { omitUndefined } from "../../util/omit-undefined";
 import { derive, isUnresolved, type Plain } from "../../util/unresolved";
 import type { EtcdClusterArgs } from "../types";
-import { EtcdBackupBeforeChange, EtcdBackupCheck, EtcdBackupCompression, EtcdBackupRetention, type EtcdBackup, type EtcdBackupKeep } from "../types/backup";
+import {
+    EtcdBackupBeforeChange,
+    EtcdBackupCheck,
+    EtcdBackupCompression,
+    EtcdBackupRetention,
+    type EtcdBackup,
+    type EtcdBackupKeep,
+} from "../types/backup";
 import { isImage, isInteger, isObjectName, isOneOf, isRecord, type Check } from "../values/checks";
 import { CRON_SCHEDULE, isCronSchedule } from "../values/cron";
 import { period } from "../values/durations";

@@ -1,6 +1,15 @@
 /** Checks the shape of `pod`, `tolerations` and the affinities. The API server validates the values of nested fields. */
 import { omitUndefined } from "../../util/omit-undefined";
-import { isDnsLabel, isInteger, isLabelName, isLabelValue, isListOf, isOneOf, isRecord, type Check } from "../values/checks";
+import {
+    isDnsLabel,
+    isInteger,
+    isLabelName,
+    isLabelValue,
+    isListOf,
+    isOneOf,
+    isRecord,
+    type Check,
+} from "../values/checks";
 import { emptyEntries } from "../values/entries";
 import { unknownFields } from "../values/fields";
 import type { Problem } from "../values/problem";

@@ -28,7 +28,8 @@ export const ADOPTION = {
         fallback: [],
         description:
             "Client URLs of a running etcd cluster to [join instead of bootstrapping](docs/migration.md#migrate-without-downtime). Auth stays unchanged until you unset this",
-        details: "List all members. The new members get that cluster's data and users, so `rootPassword` must be its root password. Requires `tls: off`. A cluster that has already bootstrapped never joins another",
+        details:
+            "List all members. The new members get that cluster's data and users, so `rootPassword` must be its root password. Requires `tls: off`. A cluster that has already bootstrapped never joins another",
         examples: [["http://etcd-0.etcd.old.svc:2379"], ["http://etcd-1.etcd.old.svc:2379"]],
         needs: { tls: "off" },
         change: `${RESTARTS}; while it is set, the peer port is open to everyone and \`pulumi destroy\` is refused`,

@@ -23,7 +23,8 @@ export const BACKUP = {
         },
         description:
             "[Backups](docs/backups.md) on a `schedule` to an existing `volume`, `s3` or `gcs` bucket, or `azure` container",
-        details: "A CronJob uploads each backup, downloads it again, restores it into a temporary etcd and compares it with the live cluster. Only then does it count, and older backups are deleted. The schedule determines how many writes you lose if all volumes are lost",
+        details:
+            "A CronJob uploads each backup, downloads it again, restores it into a temporary etcd and compares it with the live cluster. Only then does it count, and older backups are deleted. The schedule determines how many writes you lose if all volumes are lost",
         examples: [{ schedule: "0 * * * *", volume: "etcd-backups" }],
         change: NO_RESTART,
     },

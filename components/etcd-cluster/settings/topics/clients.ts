@@ -22,7 +22,8 @@ export const CLIENTS = {
             facts: clientsLayout,
         },
         description: "etcd users for applications, by name",
-        details: "A name has up to 40 characters of a-z 0-9 -. Each client gets a Secret and a role with the permissions in `access`. Removing an entry deletes its user, role and Secret. Other users are never changed",
+        details:
+            "A name has up to 40 characters of a-z 0-9 -. Each client gets a Secret and a role with the permissions in `access`. Removing an entry deletes its user, role and Secret. Other users are never changed",
         examples: [{ orders: { access: [{ prefix: "/orders/" }] } }, { orders: { admin: true, generations: [2, 1] } }],
         change: NO_RESTART,
     },

@@ -24,7 +24,8 @@ export const CREDENTIALS = {
         ...BOOLEAN,
         default: true,
         description: "Whether clients must log in",
-        details: "With `false`, everyone who can reach the client port has full access, so restrict it with `clientNamespaces` or `tlsClientAuth`. Users, roles and the root password are kept for when it is turned on again",
+        details:
+            "With `false`, everyone who can reach the client port has full access, so restrict it with `clientNamespaces` or `tlsClientAuth`. Users, roles and the root password are kept for when it is turned on again",
         change: RESTARTS,
     },
     authTokenType: {
@@ -78,7 +79,8 @@ export const CREDENTIALS = {
         allowed: "the name of a Secret",
         defaultText: "none",
         description: "An existing Secret with the root password, instead of `rootPassword`",
-        details: "The stack never reads the Secret, so the output `rootPassword` is undefined. To rotate, write the new password, without spaces, to the key `rootPasswordSecretKey` and the old one to `previous`. Members apply it within a minute or two, without `pulumi up`",
+        details:
+            "The stack never reads the Secret, so the output `rootPassword` is undefined. To rotate, write the new password, without spaces, to the key `rootPasswordSecretKey` and the old one to `previous`. Members apply it within a minute or two, without `pulumi up`",
         examples: ["etcd-root", "from-vault"],
         change: `${RESTARTS}, and must keep the password`,
     },
@@ -113,7 +115,8 @@ export const CREDENTIALS = {
         default: 0,
         description:
             "With `authTokenType: jwt`: generation of the key that signs login tokens. Raise it to rotate the key",
-        details: "During the rollout, members reject tokens that were signed with the other key, and clients log in again. The old key is deleted when all members have the new one",
+        details:
+            "During the rollout, members reject tokens that were signed with the other key, and clients log in again. The old key is deleted when all members have the new one",
         examples: [1, 2],
         change: RESTARTS,
     },

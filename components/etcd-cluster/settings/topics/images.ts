@@ -52,7 +52,8 @@ export const IMAGES = {
         default: false,
         description:
             "Allow a `version` with [known vulnerabilities](SECURITY.md#etcd-versions-with-known-vulnerabilities). Not needed to upgrade from one",
-        details: "CVE-2026-73499 lets a user who can read one key watch every later key, and CVE-2026-73500 lets anyone who reaches a TLS port exhaust memory",
+        details:
+            "CVE-2026-73499 lets a user who can read one key watch every later key, and CVE-2026-73500 lets anyone who reaches a TLS port exhaust memory",
         change: "has no effect by itself",
     },
     allowDowngrade: {
@@ -60,7 +61,8 @@ export const IMAGES = {
         default: false,
         description:
             "Allow a [downgrade by one minor version](docs/operations.md#downgrade-etcd): 3.7 to 3.6, or 3.6 to 3.5. Unset it afterwards",
-        details: "The members convert their data (`etcdctl downgrade`) and then restart one at a time. If etcd refuses, no member restarts and `pulumi up` reports why",
+        details:
+            "The members convert their data (`etcdctl downgrade`) and then restart one at a time. If etcd refuses, no member restarts and `pulumi up` reports why",
         change: "has no effect by itself",
     },
     image: {

@@ -102,7 +102,8 @@ export const MEMBERS = {
         allowed: "any value, such as a date: up to 100 printable ASCII characters",
         defaultText: "none",
         description: "Any value, such as a date, to restart the members",
-        details: "It replaces `kubectl rollout restart`, which has no effect on this StatefulSet. Unsetting it is a change too",
+        details:
+            "It replaces `kubectl rollout restart`, which has no effect on this StatefulSet. Unsetting it is a change too",
         examples: ["2027-01-01", "again"],
         change: RESTARTS,
     },

@@ -42,7 +42,8 @@ export const MONITORING = {
         },
         description:
             "[Alerts and a dashboard](docs/monitoring.md) for the Prometheus operator and Grafana. Requires `monitoringNamespace`",
-        details: "If the operator's CRDs are missing, `pulumi up` fails with an error that says so, but etcd still runs",
+        details:
+            "If the operator's CRDs are missing, `pulumi up` fails with an error that says so, but etcd still runs",
         examples: [{ enabled: true }, { enabled: true, labels: { release: "prometheus" } }],
         needs: { monitoringNamespace: "monitoring" },
         change: NO_RESTART,

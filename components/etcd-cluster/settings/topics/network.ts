@@ -72,7 +72,8 @@ export const NETWORK = {
             facts: ({ memberServices }) => memberServices !== undefined,
         },
         description: "[One Service per member](docs/clients.md#clients-outside-the-kubernetes-cluster)",
-        details: "They are for external clients that do their own load balancing. The output `externalEndpoints` lists their URLs. With `tls: generated` or `cert-manager`, the certificate includes their hosts",
+        details:
+            "They are for external clients that do their own load balancing. The output `externalEndpoints` lists their URLs. With `tls: generated` or `cert-manager`, the certificate includes their hosts",
         examples: [{ type: "LoadBalancer", host: "etcd-%d.example.org" }],
         change: IN_PLACE,
     },
@@ -82,7 +83,8 @@ export const NETWORK = {
         plain: "decides whether the Services are created",
         description:
             "Give the members addresses that survive a restart, which [shortens restarts](docs/operations.md#dns-caches)",
-        details: "It creates nine ClusterIP Services, and requires certificates that the program defines, or `tls: off`",
+        details:
+            "It creates nine ClusterIP Services, and requires certificates that the program defines, or `tls: off`",
         change: `${RESTARTS} and changes the output \`endpoints\`; after you unset it, the earlier endpoints stop working`,
     },
     clientNamespaces: {
@@ -104,7 +106,8 @@ export const NETWORK = {
         fallback: [],
         description:
             "CIDR ranges that may reach the client port besides `clientNamespaces`, for clients on the host network or outside",
-        details: "A client on the host network, such as a kube-apiserver, has its node's address and belongs to no namespace",
+        details:
+            "A client on the host network, such as a kube-apiserver, has its node's address and belongs to no namespace",
         examples: CIDR_EXAMPLES,
         change: IN_PLACE,
     },
@@ -148,7 +151,8 @@ export const NETWORK = {
         allowed: "a host name or an IP address",
         defaultText: "none",
         description: "Host name or IP address that external clients connect to. It goes into the certificate",
-        details: "It also goes into the output `externalEndpoint`. Without it, that output is only the port, and external clients cannot verify the members",
+        details:
+            "It also goes into the output `externalEndpoint`. Without it, that output is only the port, and external clients cannot verify the members",
         examples: ["etcd.example.org", "192.0.2.7"],
         change: IN_PLACE,
     },

@@ -1,5 +1,13 @@
 /** Scheduling, metadata and overrides for all pods. */
-import { affinityProblems, isAffinity, isPod, isTolerations, podProblems, TOLERATION, unknownTolerationFields } from "../formats/pod";
+import {
+    affinityProblems,
+    isAffinity,
+    isPod,
+    isTolerations,
+    podProblems,
+    TOLERATION,
+    unknownTolerationFields,
+} from "../formats/pod";
 import { podSpec } from "../formats/pod-spelling";
 import { resourcesSetting } from "../formats/resources";
 import { EtcdAffinity, EtcdPodSecurity } from "../types/pods";
@@ -22,8 +30,6 @@ const affinitySetting = (key: Key) =>
         fallback: {},
         examples: [IN_POOL],
     }) as const;
-
-
 
 export const PODS = {
     imagePullSecrets: {
@@ -49,7 +55,10 @@ export const PODS = {
         fallback: [],
         unset: [],
         description: "Tolerations of the pods",
-        examples: [[{ key: "dedicated", operator: "Equal", value: "etcd" }], [{ key: "dedicated", operator: "Exists" }]],
+        examples: [
+            [{ key: "dedicated", operator: "Equal", value: "etcd" }],
+            [{ key: "dedicated", operator: "Exists" }],
+        ],
         change: RESTARTS,
     },
     nodeSelector: {
@@ -160,7 +169,8 @@ export const PODS = {
         defaultText: "none",
         fallback: {},
         description: "Partial PodSpec merged last into all pods. Fields that the scripts depend on are refused",
-        details: "Maps are merged. Containers, init containers, volumes, environment variables and pull Secrets are merged by name, mounts by path, and host aliases by IP address; other lists are replaced. Additional containers go only into member pods, because they would keep a Job from finishing. Additional init containers and volumes go into all pods",
+        details:
+            "Maps are merged. Containers, init containers, volumes, environment variables and pull Secrets are merged by name, mounts by path, and host aliases by IP address; other lists are replaced. Additional containers go only into member pods, because they would keep a Job from finishing. Additional init containers and volumes go into all pods",
         examples: [{ terminationGracePeriodSeconds: 200 }],
         change: RESTARTS,
     },
@@ -169,7 +179,8 @@ export const PODS = {
         default: true,
         description:
             "Check that the namespace exists, that no other stack owns the cluster, and that Kubernetes admits the pods",
-        details: "The checks also find kept volumes, and use the provider's kubeconfig. Turn them off if one is wrong for your cluster",
+        details:
+            "The checks also find kept volumes, and use the provider's kubeconfig. Turn them off if one is wrong for your cluster",
         change: "has no effect on the cluster",
     },
 } satisfies Partial<Settings>;

@@ -15,7 +15,8 @@ export const RECOVERY = {
         defaultText: "none",
         unset: -1,
         description: "Ordinal of the member to recover from after a lost quorum. Unset it afterwards",
-        details: "That member restarts as a one-member cluster, and the others rejoin with empty data. The request runs once; unset it and set it again for another recovery",
+        details:
+            "That member restarts as a one-member cluster, and the others rejoin with empty data. The request runs once; unset it and set it again for another recovery",
         examples: [0, 1],
         change: "requests one recovery, which is refused while the cluster has a quorum unless `confirmRollback` is set",
     },
@@ -28,7 +29,8 @@ export const RECOVERY = {
         defaultText: "none",
         description:
             "With `recoverFrom`, restore a backup (`backup:latest`, `backup:TIME`, `backup:NAME`), a point of the [continuous backups](docs/continuous-backups.md) (`archive:latest`, `archive:TIME`, `archive:REVISION`, `archive:NAME`) or a snapshot file on that member's volume instead of using its data. Unset it together with `recoverFrom`",
-        details: "`backup:latest` is the newest verified backup, and `backup:2026-11-27T03:00:00Z` the newest at or before that UTC time. A file must be in the volume's root directory",
+        details:
+            "`backup:latest` is the newest verified backup, and `backup:2026-11-27T03:00:00Z` the newest at or before that UTC time. A file must be in the volume's root directory",
         examples: ["snapshot.db"],
         needs: { recoverFrom: 0 },
         change: "requests a new recovery",
@@ -51,7 +53,8 @@ export const RECOVERY = {
         allowed: "any value not used before, such as a date: 1 to 64 characters of A-Z a-z 0-9 . _ -",
         defaultText: "none",
         description: "Any new value, such as a date. Confirms that all volumes were rolled back on purpose",
-        details: "Writes after the volume snapshots were taken are lost. A value that was already set when a member was fenced has no effect. It is not needed while the cluster has a quorum, because a rolled-back member is then replaced",
+        details:
+            "Writes after the volume snapshots were taken are lost. A value that was already set when a member was fenced has no effect. It is not needed while the cluster has a quorum, because a rolled-back member is then replaced",
         examples: ["2027-01-01", "again"],
         change: "starts only the fenced members, on their volumes",
     },

@@ -22,7 +22,8 @@ export const SERVER = {
             "etcd's defaults, except that `snapshot-count`, `snapshot-catchup-entries` and `max-wals` are sized to fit the memory and the volume",
         fallback: {},
         description: "[etcd flags](docs/production.md#etcd-flags) by name. Flags that the program manages are refused",
-        details: "Write the names without leading dashes. An error names the setting to use instead of a flag, or the flag's name in this version. Members have different flags during a rollout",
+        details:
+            "Write the names without leading dashes. An error names the setting to use instead of a flag, or the flag's name in this version. Members have different flags during a rollout",
         examples: [{ "heartbeat-interval": "500", "election-timeout": "5000" }, { "log-level": "warn" }],
         change: RESTARTS,
     },
@@ -34,7 +35,8 @@ export const SERVER = {
         defaultText: "etcd's 1.5 MiB",
         description:
             "Size of the largest put or transaction. For small values, set `64Ki` for faster writes and restarts",
-        details: "A Kubernetes quantity from 64Ki to 10Mi (`--max-request-bytes`). The raft log is sized for entries this large, so with a small limit, a restarted member catches up from the log instead of receiving the whole database",
+        details:
+            "A Kubernetes quantity from 64Ki to 10Mi (`--max-request-bytes`). The raft log is sized for entries this large, so with a small limit, a restarted member catches up from the log instead of receiving the whole database",
         examples: ["64Ki", "1Mi"],
         change: RESTARTS,
     },
@@ -43,7 +45,8 @@ export const SERVER = {
         default: false,
         description:
             "Also serve [the v2 API](docs/migration.md#the-v2-api), with the same root password. Requires etcd 3.4 or 3.5",
-        details: "It has separate keys and users, and no anonymous access. etcd 3.6 does not start if v2 data exists, and backups do not include that data",
+        details:
+            "It has separate keys and users, and no anonymous access. etcd 3.6 does not start if v2 data exists, and backups do not include that data",
         needs: { version: "3.5.35" },
         change: RESTARTS,
     },

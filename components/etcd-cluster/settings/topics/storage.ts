@@ -11,7 +11,6 @@ import { schedule } from "../values/schedule-spelling";
 import { ANNOTATIONS, BOOLEAN, LABELS, NO_RESTART, RESTARTS, type Settings } from "../values/setting";
 import type * as pulumi from "@pulumi/pulumi";
 
-
 /** etcd keeps two 64 MB WAL files, plus the database and a snapshot. The minimum also catches a forgotten unit. */
 const MIN_STORAGE = 256 * 2 ** 20;
 
@@ -53,8 +52,6 @@ const MIGRATES =
 /** A duration, a number of revisions, or off. */
 const compaction = orOff(rewritten((given) => duration(given) ?? given.toLowerCase().replace(/ +/g, " ")));
 
-
-
 const REPLACEMENT_DELAY = period("1m", "7d", "15m");
 
 export const STORAGE = {
@@ -86,7 +83,8 @@ export const STORAGE = {
         defaultText: "derived from `storageSize`: 256Mi for 1Gi, at most 2Gi",
         option: quotaOf,
         description: "Database size at which etcd rejects writes; at least 16Mi and less than `storageSize`",
-        details: "A full volume crashes the member, so the volume needs 512Mi for the WAL plus twice the quota: defragmentation and snapshots from the leader write a second copy of the database. The default is the largest such quota, but at least a quarter of the volume. The preview warns if the volume is too small, or if the quota exceeds etcd's recommended maximum of 8Gi. A quota below the database size stops writes at once. After raising it, clear the NOSPACE alarm with `etcdctl alarm disarm`",
+        details:
+            "A full volume crashes the member, so the volume needs 512Mi for the WAL plus twice the quota: defragmentation and snapshots from the leader write a second copy of the database. The default is the largest such quota, but at least a quarter of the volume. The preview warns if the volume is too small, or if the quota exceeds etcd's recommended maximum of 8Gi. A quota below the database size stops writes at once. After raising it, clear the NOSPACE alarm with `etcdctl alarm disarm`",
         examples: ["64Mi", "128Mi"],
         change: RESTARTS,
     },
@@ -98,7 +96,8 @@ export const STORAGE = {
             "a whole number of minutes or hours from 5m to 168h such as 1h, a number of revisions such as '1000 revisions', or off",
         default: "1h",
         description: "How long etcd keeps old revisions: `5m` to `168h`, a count such as `1000 revisions`, or `off`",
-        details: "With a duration, the leader compacts once per period and at least hourly, starting after it has run for one full period. With a count, it compacts every five minutes. With `off`, the database grows with every write. Watches and reads of a compacted revision fail, and the client must read the current state",
+        details:
+            "With a duration, the leader compacts once per period and at least hourly, starting after it has run for one full period. With a count, it compacts every five minutes. With `off`, the database grows with every write. Watches and reads of a compacted revision fail, and the client must read the current state",
         examples: ["off", "1000 revisions"],
         change: RESTARTS,
     },
@@ -147,7 +146,8 @@ export const STORAGE = {
         allowed: `${CRON_SCHEDULE}; or off`,
         default: "off",
         description: "Cron schedule in UTC, such as `47 * * * *`, for defragmenting the members that need it, or `off`",
-        details: "A CronJob defragments only databases that are large and mostly unused, or near their quota. It handles one member at a time and the leader last, after moving leadership, and does nothing while the cluster is unhealthy. It also clears a NOSPACE alarm that old revisions caused",
+        details:
+            "A CronJob defragments only databases that are large and mostly unused, or near their quota. It handles one member at a time and the leader last, after moving leadership, and does nothing while the cluster is unhealthy. It also clears a NOSPACE alarm that old revisions caused",
         examples: ["@hourly", "@daily"],
         change: NO_RESTART,
     },
@@ -160,7 +160,8 @@ export const STORAGE = {
         default: "off",
         description:
             "How long a member's node must be gone before that member gets a new volume, such as `15m`, or `off`",
-        details: "A CronJob deletes that member's PVC and pod, but only while all other members serve. Use it with local volumes. See docs/operations.md, 'Replace lost members automatically'",
+        details:
+            "A CronJob deletes that member's PVC and pod, but only while all other members serve. Use it with local volumes. See docs/operations.md, 'Replace lost members automatically'",
         examples: ["15m", "1h"],
         change: NO_RESTART,
     },

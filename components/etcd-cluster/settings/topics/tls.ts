@@ -56,7 +56,8 @@ export const TLS = {
         defaultText: "a private CA that cert-manager creates",
         description:
             "With `tls: cert-manager`: the issuer, as the `NAME` of an Issuer, `ClusterIssuer/NAME` or `KIND.GROUP/NAME`",
-        details: "It must write its CA to `ca.crt` in the Secret, which CA and Vault issuers do and ACME issuers do not. The default CA is in the Secret `<name>-ca`",
+        details:
+            "It must write its CA to `ca.crt` in the Secret, which CA and Vault issuers do and ACME issuers do not. The default CA is in the Secret `<name>-ca`",
         examples: ["ClusterIssuer/company", "team"],
         needs: { tls: "cert-manager" },
         change: MIGRATES,
@@ -86,7 +87,8 @@ export const TLS = {
         ...period("1h", "5y", "4y"),
         defaultText: "`4y`; a stack that is older than this setting keeps `825d`",
         description: "With `tls: generated`: how long the members' and the clients' certificates are valid",
-        details: "From `1h` to `5y`. The first `pulumi up` after a year renews them, or after half their life if that is shorter. Apple's TLS libraries accept at most `825d`",
+        details:
+            "From `1h` to `5y`. The first `pulumi up` after a year renews them, or after half their life if that is shorter. Apple's TLS libraries accept at most `825d`",
         examples: ["825d", "5y"],
         change: `${NO_RESTART}, unless the CA must be reissued because it would expire first`,
     },
@@ -99,8 +101,12 @@ export const TLS = {
         fallback: FIRST_CA,
         description:
             "With `tls: generated`: the CA generations. The first signs, and all are trusted. To rotate the CA, apply `[1,2]`, `[2,1]` and `[2]` in turn. With cert-manager: one number, which only a TLS migration changes",
-        details: "Each generation is a separate CA, and `caCert` includes all of them. Give clients the new `caCert` after the first step. A removed CA is deleted when no member uses it",
-        examples: [[1, 2], [2, 1]],
+        details:
+            "Each generation is a separate CA, and `caCert` includes all of them. Give clients the new `caCert` after the first step. A removed CA is deleted when no member uses it",
+        examples: [
+            [1, 2],
+            [2, 1],
+        ],
         change: `${RESTARTS}; a step that would break trust between members is refused`,
     },
     tlsMigration: {
@@ -108,8 +114,12 @@ export const TLS = {
         type: "EtcdTlsMigration",
         plain: "decides which certificates are created",
         description: "The `stage` and the previous settings while you turn TLS on or change its source",
-        details: "Apply the stages `prepare` and `switch`, move the clients, and then unset it. See docs/tls-and-secrets.md, 'Change TLS on a running cluster'",
-        examples: [{ stage: "prepare", from: "off" }, { stage: "switch", from: "off" }],
+        details:
+            "Apply the stages `prepare` and `switch`, move the clients, and then unset it. See docs/tls-and-secrets.md, 'Change TLS on a running cluster'",
+        examples: [
+            { stage: "prepare", from: "off" },
+            { stage: "switch", from: "off" },
+        ],
         change: `${RESTARTS}; skipping a stage is refused`,
     },
 } satisfies Partial<Settings>;

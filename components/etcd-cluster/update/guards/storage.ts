@@ -1,7 +1,13 @@
 /** Guards changes of the volumes. They grow in place; another class or selector, or a smaller size, takes `confirmStorageMigration`. */
 import type { Recorded } from "../../resources/shared/context";
 import { format1ResizeRefusal } from "../../resources/shared/format-1";
-import { confirmationOf, confirmCommand, placementOf, TARGET_KEYS, type StorageTarget } from "../../settings/formats/storage-target";
+import {
+    confirmationOf,
+    confirmCommand,
+    placementOf,
+    TARGET_KEYS,
+    type StorageTarget,
+} from "../../settings/formats/storage-target";
 import { inputsOf } from "../../settings/options";
 import { parseQuantity } from "../../settings/values/quantity";
 import type { Change, Guard } from "./guard";

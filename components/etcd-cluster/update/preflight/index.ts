@@ -107,30 +107,22 @@ export function preflight(name: string, context: () => Context): Extension {
             await refuseWithoutPvcDeletion(api, names().statefulSet, found!);
         }
     });
-    const clusterState = onOwn<V1ConfigMap>(
-        "cluster-state",
-        true,
-        async (next) => {
-if (!(await isNew())) {
-await withRedactedError(refuseSecondClusterState(connect, next, names()), context().secrets);
-}
-},
-    );
+    const clusterState = onOwn<V1ConfigMap>("cluster-state", true, async (next) => {
+        if (!(await isNew())) {
+            await withRedactedError(refuseSecondClusterState(connect, next, names()), context().secrets);
+        }
+    });
     const admission = onOwn<V1StatefulSet>("admission", true, async (next, { oldInputs }) => {
         const previous = await known<V1StatefulSet>(oldInputs);
         if (!isDeepStrictEqual(next.spec?.template, previous?.spec?.template)) {
             await checkAdmission(connect, next, previous?.spec && previous, await context().secrets);
         }
     });
-    const replacement = onOwn<V1StatefulSet>(
-        "replacement",
-        true,
-        async (next) => {
-if (!(await isNew())) {
-await withRedactedError(refuseSecondStatefulSet(connect, next), context().secrets);
-}
-},
-    );
+    const replacement = onOwn<V1StatefulSet>("replacement", true, async (next) => {
+        if (!(await isNew())) {
+            await withRedactedError(refuseSecondStatefulSet(connect, next), context().secrets);
+        }
+    });
     const restart = onOwn<V1StatefulSet>("restart", false, async (next, { oldInputs }) => {
         // A new template restarts the members anyway.
         if (await hasTemplateOf(oldInputs, next)) {

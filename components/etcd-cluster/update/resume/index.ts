@@ -20,7 +20,14 @@ import { rejectionOf, tryRequest } from "../api/api-server";
 import { checksAreOn, connectTo, hasEngine } from "../api/connect";
 import { withHooks, type Extension } from "../engine/extension";
 import { Journal, objectId, type Creation } from "./journal";
-import { isOwn, refuseUnlessDisposable, removeIfUnused, removeLeftover, warnIfMissing, type Leftover } from "./leftovers";
+import {
+    isOwn,
+    refuseUnlessDisposable,
+    removeIfUnused,
+    removeLeftover,
+    warnIfMissing,
+    type Leftover,
+} from "./leftovers";
 
 const INTERRUPTED_UPDATES = "etcd-cluster/interrupted-updates";
 

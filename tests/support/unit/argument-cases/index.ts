@@ -18,10 +18,16 @@ const LISTED: Partial<Record<string, Cases>> = { ...MEMBERS, ...PODS, ...STORAGE
 /** For a setting that is not listed: its examples, and values that no kind of setting accepts. */
 function declaredCases(setting: AnySetting): Cases {
     const examples = [...examplesOf(setting)];
-    return { ...(setting.needs ? { good: [], together: examples } : { good: examples }), type: [null, [[]]], range: [""] };
+    return {
+        ...(setting.needs ? { good: [], together: examples } : { good: examples }),
+        type: [null, [[]]],
+        range: [""],
+    };
 }
 
-export const CASES = Object.fromEntries(EACH_SETTING.map(([key, setting]) => [key, LISTED[key] ?? declaredCases(setting)])) as Record<keyof EtcdClusterArgs, Cases>;
+export const CASES = Object.fromEntries(
+    EACH_SETTING.map(([key, setting]) => [key, LISTED[key] ?? declaredCases(setting)]),
+) as Record<keyof EtcdClusterArgs, Cases>;
 
 /** The released defaults, pinned: a change here is a change for every stack that does not set the key. */
 export const DEFAULTS: Partial<EtcdOptions> = {
