@@ -102,7 +102,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const dryRuns = watchDryRuns(name);
         const resumption = new Resumption(name, () => context);
         const extensions = [
-            changeGuards(name, args),
+            changeGuards(name, args, () => context),
             history,
             children,
             dryRuns,

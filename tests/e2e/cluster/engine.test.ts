@@ -155,7 +155,7 @@ describe("engine behaviour", () => {
             assert.match(warned.text, /namespace nowhere does not exist\./);
             const homeless = await stack.up();
             assert.ok(!homeless.ok);
-            assert.match(homeless.text, /nothing was created: [^]*\n *kubectl create namespace nowhere\n/);
+            assert.match(homeless.text, /nothing was created: [^]*\n *kubectl .*create namespace nowhere\n/);
             assert.doesNotMatch(homeless.text, /failed, trying again|Retry #/);
             await stack.configure({ namespace: stack.namespace });
             const nowhere = await stack.withEnvironment({ KUBECONFIG: "/nowhere", HOME: "/nowhere" }).up();

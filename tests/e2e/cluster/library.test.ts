@@ -132,7 +132,10 @@ describe("a program that uses the component", () => {
 
         const refused = await refusedUp(stack);
         assert.equal(errors(refused).length, 1, shown(refused));
-        assert.match(errors(refused)[0]!, new RegExp(`nothing was created: [^]*kubectl create namespace ${namespace}`));
+        assert.match(
+            errors(refused)[0]!,
+            new RegExp(`nothing was created: [^]*kubectl .*create namespace ${namespace}`),
+        );
         assert.deepEqual(changes(refused), ["create explicit", "create etcd"]);
     });
 

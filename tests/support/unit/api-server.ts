@@ -3,6 +3,8 @@ import * as http from "http";
 import type { AddressInfo } from "net";
 import { text } from "stream/consumers";
 
+import { mockEngine } from "./mocks";
+
 export interface Request {
     /** Method and URL, such as "GET /api/v1/namespaces/apps". */
     line: string;
@@ -34,6 +36,8 @@ export class ApiServerStub {
     });
 
     start(): Promise<void> {
+        // Printed commands name the stack.
+        mockEngine();
         return new Promise((resolve) => this.server.listen(0, "127.0.0.1", resolve));
     }
 

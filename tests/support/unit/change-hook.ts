@@ -21,7 +21,7 @@ export interface Verdict {
 export async function verdictOn(before: EtcdClusterArgs, after: EtcdClusterArgs, outputs: object): Promise<Verdict> {
     const [oldInputs, newInputs] = [before, after].map((args) => frozenInputs(args, validated(args)));
     const change = { urn: "urn:etcd", oldInputs, newInputs, oldOutputs: outputs } as unknown as pulumi.ResourceHookArgs;
-    const { callback } = refuseFrozenChanges("etcd");
+    const { callback } = refuseFrozenChanges("etcd", async () => ({}));
     try {
         return { warnings: await warningsDuring(async () => callback(change)) };
     } catch (error) {
@@ -31,4 +31,4 @@ export async function verdictOn(before: EtcdClusterArgs, after: EtcdClusterArgs,
 
 /** The refusals of immutable settings, for recorded inputs. */
 export const immutableRefusals = (before: Recorded, after: Recorded): string[] =>
-    refusals({ before, after, succeeded: true, outputs: {}, cleanup: "" });
+    refusals({ before, after, succeeded: true, outputs: {}, kubectl: "", cleanup: "" });

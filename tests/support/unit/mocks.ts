@@ -151,7 +151,7 @@ export function mockEngine(answers: Answers = {}, preview = false, stack = "test
             };
         },
     };
-    pulumi.runtime.setMocks(mocks, "etcd", stack, preview);
+    pulumi.runtime.setMocks(mocks, "etcd", stack, preview, "team");
     return registered;
 }
 

@@ -5,6 +5,7 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
+import { kubectlFor } from "../../../components/etcd-cluster/update/api/commands";
 import { cleanupInstructions } from "../../../components/etcd-cluster/update/guards/failed-first-update";
 
 let directory: string;
@@ -12,7 +13,7 @@ beforeEach(() => void (directory = fs.mkdtempSync(path.join(os.tmpdir(), "failed
 afterEach(() => fs.rmSync(directory, { recursive: true, force: true }));
 
 const URN = "urn:pulumi:dev::apps::a$etcd:index:EtcdCluster::mine";
-const [, ...LINES] = cleanupInstructions("mine", "apps", URN).split("\n");
+const [, ...LINES] = cleanupInstructions("mine", kubectlFor({ context: "here" }, "apps"), URN).split("\n");
 
 /** Runs the commands and returns the changes that they made. `stateAfterStop` is the cluster state once the pods are gone. */
 function run(
@@ -37,13 +38,10 @@ function run(
         { urn: "application", parent: `${URN}-2`, dependencies: [URN] },
     ];
     fs.writeFileSync(path.join(directory, "export"), JSON.stringify({ resources }, undefined, 4));
-    program(
-        "pulumi",
-        `case $1 in config) echo here ;; stack) cat "${directory}/export" ;; *) echo "pulumi $*" >>"${log}" ;; esac`,
-    );
+    program("pulumi", `case $1 in stack) cat "${directory}/export" ;; *) echo "pulumi $*" >>"${log}" ;; esac`);
     program(
         "kubectl",
-        `[ "$1 $2 $3 $4" = "--context here --namespace apps" ] || exit 1
+        `[ "$1 $2 $3 $4" = "--context here -n apps" ] || exit 1
         shift 4
         case $1,$2 in
             get,configmap) cat "${directory}/state" ;;

@@ -109,7 +109,7 @@ describe("immutable inputs", () => {
 });
 
 describe("the change hooks", () => {
-    const { callback, opts } = refuseFrozenChanges("etcd");
+    const { callback, opts } = refuseFrozenChanges("etcd", async () => ({}));
     const runHook = (old: object, desired: object, outputs: object) =>
         callback({
             urn: "urn:etcd",

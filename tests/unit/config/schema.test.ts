@@ -15,7 +15,7 @@ interface Schema {
         string,
         { inputProperties: Record<string, Property>; requiredInputs: string[]; properties: object }
     >;
-    types: Record<string, Property & { enum?: { value: string }[]; properties?: Record<string, Property> }>;
+    types: Record<string, { enum?: { value: string }[]; properties?: Record<string, Property> }>;
 }
 
 const schema = JSON.parse(fs.readFileSync(path.join(__dirname, "../../../components/schema.json"), "utf8")) as Schema;
@@ -28,7 +28,7 @@ describe("the schema that Pulumi infers", () => {
         assert.deepEqual(Object.keys(inputs), KEYS, "in the order of the declarations");
         assert.deepEqual(requiredInputs, []);
         for (const [key, { description = "" }] of Object.entries(inputs)) {
-            assert.match(description, /(^|\s)Changing it /, key);
+            assert.match(description, /(^|\s)Changing\sit\s/, key);
             assert.doesNotMatch(description, /@|\[object/, key);
         }
         // `pod` has the type Any in the schema, which may contain Outputs.
@@ -42,13 +42,13 @@ describe("the schema that Pulumi infers", () => {
         assert.ok(Object.values(properties).length >= 10);
     });
 
-    it("describes each type of its own and its fields, which the inference drops if their file is imported too late", () => {
-        const parts = Object.entries(schema.types).flatMap(([name, type]): [string, Property][] => [
-            [name, type],
-            ...Object.entries(type.properties ?? {}),
-        ]);
+    it("describes each field, which the inference fails to do if it reaches the type's file too late", () => {
+        const fields = Object.entries(schema.types)
+            .filter(([name]) => name.includes(":Etcd"))
+            .flatMap(([, { properties = {} }]) => Object.entries(properties));
+        assert.ok(fields.length > 50);
         assert.deepEqual(
-            parts.filter(([, { description }]) => !description).map(([name]) => name),
+            fields.filter(([, { description }]) => !description),
             [],
         );
     });

@@ -81,7 +81,7 @@ describe("the preflight checks", () => {
             it(`fail pulumi up and warn in a preview, with the ${provider ?? "explicit"} provider`, async () => {
                 await assert.rejects(check({}, { provider }), {
                     message:
-                        /^refused, nothing was created: namespace apps does not exist\. .*\n {2}kubectl create namespace apps\n/,
+                        /^refused, nothing was created: namespace apps does not exist\. .*\n {2}etcd-cluster kubectl --stack \S+ -- create namespace apps\n/,
                 });
                 assert.deepEqual([waitedSeconds, ...new Set(lines())], [10, "GET /api/v1/namespaces/apps"]);
                 const warnings = await warningsDuring(() => check({}, { provider, preview: true }));

@@ -1,6 +1,7 @@
 // When the preview of a new stack stops for PVCs that exist, and what it offers.
 import assert from "node:assert/strict";
 
+import { kubectlFor } from "../../../components/etcd-cluster/update/api/commands";
 import type { EtcdClusterArgs } from "../../../components";
 import { apiServerOf } from "../../../components/etcd-cluster/update/api/api-server";
 import { findKeptVolumes } from "../../../components/etcd-cluster/update/preflight/kept-volumes";
@@ -47,6 +48,23 @@ describe("a new stack beside existing PVCs", () => {
 
     it("starts empty without a pending PVC of a higher ordinal, which would block the bootstrap", async () => {
         assert.match(await refusal([pvc(0), pvc(4, "Pending")]), /delete pvc datadir-db-0 datadir-db-4 &&/);
+    });
+
+    it("prints a deletion that uses the provider's kubeconfig, and not that of the shell", async () => {
+        assert.match(
+            await refusal([pvc(0)]),
+            /^ {2}etcd-cluster kubectl --stack team\/etcd\/test -- -n default delete pvc /m,
+        );
+        assert.equal(
+            kubectlFor({ kubeconfig: "/home/a b/config", context: "prod" }, "apps"),
+            "kubectl --kubeconfig '/home/a b/config' --context prod -n apps",
+        );
+        assert.equal(kubectlFor({ context: "prod" }, "apps"), "kubectl --context prod -n apps");
+    });
+
+    it("says that JWTs must be set again", async () => {
+        assert.match(await refusal([pvc(0)]), /set authTokenType to jwt first/);
+        assert.doesNotMatch(await refusal([pvc(0)], { authTokenType: "jwt" }), /authTokenType/);
     });
 
     it("offers no deletion unless the StatefulSet is known to be gone", async () => {

@@ -86,10 +86,7 @@ describe("an object that exists before Pulumi creates it", () => {
     });
 
     it("gets a printed command if it is the StatefulSet, or a Secret that may be in use", async () => {
-        await assert.rejects(
-            isDeleted("StatefulSet"),
-            /--context stub -n default delete statefulset db-x --cascade=orphan/,
-        );
+        await assert.rejects(isDeleted("StatefulSet"), / -- -n default delete statefulset db-x --cascade=orphan/);
         assert.ok(!(await isDeleted("StatefulSet", { reverted: true })));
         const mounting = { items: [{ spec: { volumes: [{ secret: { secretName: "db-x" } }] } }] };
         for (const answer of [mounting, failure(403, "Forbidden")]) {

@@ -45,18 +45,39 @@ describe("previousRootPassword", () => {
     const rotating = { name: "db", namespace: "data", previousRootPassword: "old-password" };
 
     it("may be removed only after a pulumi up that succeeded", () => {
-        const [refusal] = rotationRefusals(rotating, {}, false);
+        const [refusal] = rotationRefusals({
+            before: rotating,
+            after: {},
+            succeeded: false,
+            kubectl: "kubectl -n apps",
+        });
         assert.match(refusal!, /cannot be removed or replaced yet[^]*kubectl -n data get secret db-root-password/);
         assert.doesNotMatch(refusal!, /old-password/);
-        assert.deepEqual(rotationRefusals(rotating, {}, true), []);
-        assert.deepEqual(rotationRefusals(rotating, { previousRootPassword: "corrected" }, false), []);
+        assert.deepEqual(
+            rotationRefusals({ before: rotating, after: {}, succeeded: true, kubectl: "kubectl -n apps" }),
+            [],
+        );
+        assert.deepEqual(
+            rotationRefusals({
+                before: rotating,
+                after: { previousRootPassword: "corrected" },
+                succeeded: false,
+                kubectl: "kubectl -n apps",
+            }),
+            [],
+        );
         assert.deepEqual(rotationRefusals({}, {}, false), []);
     });
 
     it("blocks a second rotation after a failed one, unless it returns to the previous password", () => {
         const first = { ...rotating, rootPassword: "second" };
         const then = (rootPassword: string) =>
-            rotationRefusals(first, { previousRootPassword: "second", rootPassword }, false);
+            rotationRefusals({
+                before: first,
+                after: { previousRootPassword: "second", rootPassword },
+                succeeded: false,
+                kubectl: "kubectl -n apps",
+            });
         assert.deepEqual([then("third").length, then("old-password").length], [1, 0]);
     });
 });

@@ -19,10 +19,11 @@ import * as path from "path";
 
 import { selectorOf } from "../../names";
 import { loadClientLibrary } from "./client-library";
-import type { ProviderSettings } from "./provider-settings";
+import { isInline, type ProviderSettings } from "./provider-settings";
 import { proxyFor } from "./proxy";
 
-export interface ApiServer {
+/** It keeps the provider's settings for the commands that messages print. */
+export interface ApiServer extends ProviderSettings {
     core: CoreV1Api;
     apps: AppsV1Api;
     authorization: AuthorizationV1Api;
@@ -30,8 +31,6 @@ export interface ApiServer {
     objects: KubernetesObjectApi;
     /** The namespace of the kubeconfig's context, if it names one. */
     namespace?: string;
-    /** The context, if the provider names one. */
-    context?: string;
 }
 
 export interface ObjectReference {
@@ -46,10 +45,8 @@ const TIMEOUT_MS = 15_000;
 export type Connect = () => Promise<ApiServer | undefined>;
 
 /** Rejects if the settings select no cluster. */
-export async function apiServerOf(
-    { kubeconfig = process.env.KUBECONFIG, context, cluster }: ProviderSettings,
-    timeoutMs = TIMEOUT_MS,
-): Promise<ApiServer> {
+export async function apiServerOf(settings: ProviderSettings, timeoutMs = TIMEOUT_MS): Promise<ApiServer> {
+    const { kubeconfig = process.env.KUBECONFIG, context, cluster } = settings;
     const { AppsV1Api, AuthorizationV1Api, BatchV1Api, CoreV1Api, KubeConfig, KubernetesObjectApi } =
         await loadClientLibrary();
     if (cluster !== undefined) {
@@ -58,7 +55,7 @@ export async function apiServerOf(
     const config = new KubeConfig();
     if (!kubeconfig) {
         config.loadFromDefault();
-    } else if (/[\n{]/.test(kubeconfig)) {
+    } else if (isInline(kubeconfig)) {
         config.loadFromString(kubeconfig);
     } else {
         for (const file of kubeconfig.split(path.delimiter).filter((each) => fs.existsSync(each))) {
@@ -84,7 +81,7 @@ export async function apiServerOf(
         batch: config.makeApiClient(BatchV1Api),
         objects: config.makeApiClient(KubernetesObjectApi),
         namespace: config.getContextObject(config.currentContext)?.namespace,
-        context,
+        ...settings,
     };
 }
 

@@ -1,10 +1,24 @@
 /** The kubectl commands that messages print. */
+import * as pulumi from "@pulumi/pulumi";
+
 import { quoted } from "../../util/quoted";
 import type { ApiServer, ObjectReference } from "./api-server";
+import { isInline, type ProviderSettings } from "./provider-settings";
 
-/** How a printed kubectl command starts, so that it reaches this cluster whatever the current context is. */
-export const kubectlFor = ({ context }: ApiServer, namespace?: string): string =>
-    ["kubectl", context && `--context ${quoted(context)}`, namespace && `-n ${namespace}`].filter(Boolean).join(" ");
+/**
+ * How a printed kubectl command starts, so that it reaches the provider's cluster whatever the shell selects. kubectl cannot read a
+ * kubeconfig that only the stack has. Undefined settings are unknown ones.
+ */
+export function kubectlFor(settings: ProviderSettings | undefined, namespace?: string): string {
+    const { kubeconfig, context } = settings ?? {};
+    const inNamespace = namespace ? ` -n ${namespace}` : "";
+    if (settings === undefined || isInline(kubeconfig ?? "")) {
+        const stack = `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
+        return `etcd-cluster kubectl --stack ${quoted(stack)} --${inNamespace}`;
+    }
+    const flags = [kubeconfig && ` --kubeconfig ${quoted(kubeconfig)}`, context && ` --context ${quoted(context)}`];
+    return `kubectl${flags.join("")}${inNamespace}`;
+}
 
 const INTERRUPTED_GUIDE = "See docs/troubleshooting.md, 'Interrupted or failed pulumi up'.";
 

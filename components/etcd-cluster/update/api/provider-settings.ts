@@ -12,6 +12,9 @@ export interface ProviderSettings {
     cluster?: string;
 }
 
+/** Whether the setting holds the contents of a kubeconfig, and not a path. */
+export const isInline = (kubeconfig: string): boolean => /[\n{]/.test(kubeconfig);
+
 const KEYS = ["context", "kubeconfig", "cluster", "namespace", "renderYamlToDirectory"] as const;
 type Values = Partial<Record<(typeof KEYS)[number], string>>;
 

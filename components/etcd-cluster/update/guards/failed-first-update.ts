@@ -23,7 +23,7 @@ const EMPTY_CHECK = [
 
 const COMMANDS = [
     `( set -eu`,
-    `k() { kubectl --context "$(pulumi config get kubernetes:context)" --namespace NAMESPACE "$@"; }`,
+    `k() { KUBECTL "$@"; }`,
     ...EMPTY_CHECK,
     `check_empty`,
     `k scale statefulset SET --replicas 0 || test -z "$(k get statefulset SET --ignore-not-found --output name)"`,
@@ -35,11 +35,11 @@ const COMMANDS = [
     `)`,
 ];
 
-/** `name` and `namespace` are those of the failed update. `urn` limits the destroy to this component. */
-export function cleanupInstructions(name: string, namespace: string, urn: string): string {
+/** `name` is that of the failed update, and `kubectl` selects its cluster and namespace. `urn` limits the destroy to this component. */
+export function cleanupInstructions(name: string, kubectl: string, urn: string): string {
     const { clusterState, statefulSet } = namesOf(name);
     const placeholders: Record<string, string> = {
-        NAMESPACE: namespace,
+        KUBECTL: kubectl,
         URN: urn,
         CONFIGMAP: clusterState,
         SET: statefulSet,

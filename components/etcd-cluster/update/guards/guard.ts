@@ -11,6 +11,8 @@ export interface Change {
     succeeded: boolean;
     /** The outputs of that update. A failed one leaves none. */
     outputs: { version?: unknown; rootPassword?: unknown };
+    /** How a printed kubectl command starts. */
+    kubectl: string;
     /** The commands that delete a cluster that never bootstrapped. */
     cleanup: string;
 }

@@ -5,7 +5,7 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import type { Recorded } from "../../resources/shared/context";
+import type { Context, Recorded } from "../../resources/shared/context";
 import { FORMAT_2_INPUTS } from "../../resources/shared/format-1";
 import { isJoining } from "../../resources/shared/join-protection";
 import { inputsOf, type OptionKey, type Options } from "../../settings/options";
@@ -15,6 +15,8 @@ import { unwrap } from "../../util/awaiting";
 import { resourceHook } from "../../util/hooks";
 import { redacted } from "../../util/redact";
 import { isUnresolved } from "../../util/unresolved";
+import { kubectlFor } from "../api/commands";
+import { providerSettingsOf, type ProviderSettings } from "../api/provider-settings";
 import type { Extension } from "../engine/extension";
 import { FORMAT_INPUT } from "../engine/history";
 import { cleanupInstructions } from "./failed-first-update";
@@ -79,7 +81,10 @@ function canonicalJson(value: unknown): string | undefined {
 }
 
 /** The hook for the component's `beforeUpdate`. It throws one error that lists every refused change and what to do instead. */
-export function refuseFrozenChanges(name: string): pulumi.ResourceHook {
+export function refuseFrozenChanges(
+    name: string,
+    readProvider: () => Promise<ProviderSettings | undefined>,
+): pulumi.ResourceHook {
     return resourceHook(`${name}-frozen`, async ({ urn, oldInputs, newInputs, oldOutputs }) => {
         const secrets: string[] = [];
         const before = await unwrap(oldInputs ?? {}, {}, secrets);
@@ -87,8 +92,9 @@ export function refuseFrozenChanges(name: string): pulumi.ResourceHook {
         const outputs = await unwrap({ version: oldOutputs?.version, rootPassword: oldOutputs?.rootPassword });
         // The version output is recorded only after a successful rollout.
         const succeeded = outputs.version !== undefined;
-        const cleanup = cleanupInstructions(String(before.name), String(before.namespace), urn);
-        const change = { before, after, outputs, succeeded, cleanup };
+        const kubectl = kubectlFor(await readProvider(), String(before.namespace));
+        const cleanup = cleanupInstructions(String(before.name), kubectl, urn);
+        const change = { before, after, outputs, succeeded, kubectl, cleanup };
         const refusedBy = (running: boolean) =>
             GUARDS.filter((guard) => !!guard.concernsRunningCluster === running).flatMap((guard) =>
                 guard.refusals(change),
@@ -118,7 +124,8 @@ export function refuseProblems(name: string): pulumi.ResourceHook {
     });
 }
 
-export function changeGuards(name: string, args: EtcdClusterArgs): Extension {
+export function changeGuards(name: string, args: EtcdClusterArgs, context: () => Context): Extension {
+    const frozen = refuseFrozenChanges(name, () => providerSettingsOf(context().parent));
     const validation = isUnresolved(args) ? [refuseProblems(name)] : [];
-    return { hooks: { beforeCreate: validation, beforeUpdate: [...validation, refuseFrozenChanges(name)] } };
+    return { hooks: { beforeCreate: validation, beforeUpdate: [...validation, frozen] } };
 }

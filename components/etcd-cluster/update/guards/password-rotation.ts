@@ -1,13 +1,13 @@
 /** A rotation of the root password must have reached etcd before the previous password leaves the Secret: it may be the only valid one. */
 import { namesOf } from "../../names";
 import type { Recorded } from "../../resources/shared/context";
-import type { Guard } from "./guard";
+import type { Change, Guard } from "./guard";
 
 /**
  * One message if `after` drops the previous password too early, by removing it or by starting another rotation. Correcting only
  * that password is allowed, because it is the fix for a wrong one. `succeeded` refers to the last `pulumi up`.
  */
-export function rotationRefusals(before: Recorded, after: Recorded, succeeded: boolean): string[] {
+export function rotationRefusals({ before, after, succeeded, kubectl }: Omit<Change, "outputs" | "cleanup">): string[] {
     const previous = before.previousRootPassword;
     const isKept = previous === after.previousRootPassword || previous === after.rootPassword;
     const isCorrected = after.previousRootPassword !== undefined && after.rootPassword === before.rootPassword;
@@ -16,7 +16,7 @@ export function rotationRefusals(before: Recorded, after: Recorded, succeeded: b
     }
     const secret = namesOf(String(before.name)).rootPasswordSecret;
     return [
-        `  previousRootPassword cannot be removed or replaced yet: the last pulumi up failed, so it may still be the only password that etcd accepts. Set it again from the Secret, and remove it after a pulumi up that succeeds:\n    kubectl -n ${String(before.namespace)} get secret ${secret} -o 'go-template={{.data.previous | base64decode}}' | pulumi config set --secret previousRootPassword`,
+        `  previousRootPassword cannot be removed or replaced yet: the last pulumi up failed, so it may still be the only password that etcd accepts. Set it again from the Secret, and remove it after a pulumi up that succeeds:\n    ${kubectl} get secret ${secret} -o 'go-template={{.data.previous | base64decode}}' | pulumi config set --secret previousRootPassword`,
     ];
 }
 
@@ -30,6 +30,6 @@ export function isValidRotation(oldInputs: Recorded, newInputs: Recorded, known:
 }
 
 export const ROTATION_GUARD: Guard = {
-    refusals: ({ before, after, succeeded }) => rotationRefusals(before, after, succeeded),
+    refusals: rotationRefusals,
     concernsRunningCluster: true,
 };

@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { setTimeout as sleep } from "timers/promises";
 
 import { rejectionOf, type Connect } from "../api/api-server";
+import { kubectlFor } from "../api/commands";
 
 /** How long to wait for a namespace that the same program creates without a dependency. */
 const WAIT_SECONDS = 10;
@@ -15,10 +16,10 @@ export async function checkNamespace(connect: Connect, name: string, shown = nam
     const api = await connect();
     // Most users of a namespace may read it, and any other failure is no reason to stop.
     const isMissing = async () => api && (await rejectionOf(api.core.readNamespace({ name })))?.reason === "NotFound";
-    const command = `To create it:\n  kubectl create namespace ${shown}`;
     if (!(await isMissing())) {
         return;
     }
+    const command = `To create it:\n  ${kubectlFor(api)} create namespace ${shown}`;
     if (pulumi.runtime.isDryRun()) {
         void pulumi.log.warn(
             `namespace ${shown} does not exist. Unless this program creates it, pulumi up will fail. ${command}`,
