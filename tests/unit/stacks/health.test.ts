@@ -42,42 +42,23 @@ describe("the health check at the end of pulumi up", () => {
 });
 
 describe("previousRootPassword", () => {
+    const refusalsOf = (before: Record<string, unknown>, after: Record<string, unknown>, succeeded: boolean) =>
+        rotationRefusals({ before, after, succeeded, kubectl: "kubectl -n data" });
     const rotating = { name: "db", namespace: "data", previousRootPassword: "old-password" };
 
     it("may be removed only after a pulumi up that succeeded", () => {
-        const [refusal] = rotationRefusals({
-            before: rotating,
-            after: {},
-            succeeded: false,
-            kubectl: "kubectl -n apps",
-        });
+        const [refusal] = refusalsOf(rotating, {}, false);
         assert.match(refusal!, /cannot be removed or replaced yet[^]*kubectl -n data get secret db-root-password/);
         assert.doesNotMatch(refusal!, /old-password/);
-        assert.deepEqual(
-            rotationRefusals({ before: rotating, after: {}, succeeded: true, kubectl: "kubectl -n apps" }),
-            [],
-        );
-        assert.deepEqual(
-            rotationRefusals({
-                before: rotating,
-                after: { previousRootPassword: "corrected" },
-                succeeded: false,
-                kubectl: "kubectl -n apps",
-            }),
-            [],
-        );
-        assert.deepEqual(rotationRefusals({}, {}, false), []);
+        assert.deepEqual(refusalsOf(rotating, {}, true), []);
+        assert.deepEqual(refusalsOf(rotating, { previousRootPassword: "corrected" }, false), []);
+        assert.deepEqual(refusalsOf({}, {}, false), []);
     });
 
     it("blocks a second rotation after a failed one, unless it returns to the previous password", () => {
         const first = { ...rotating, rootPassword: "second" };
         const then = (rootPassword: string) =>
-            rotationRefusals({
-                before: first,
-                after: { previousRootPassword: "second", rootPassword },
-                succeeded: false,
-                kubectl: "kubectl -n apps",
-            });
+            refusalsOf(first, { previousRootPassword: "second", rootPassword }, false);
         assert.deepEqual([then("third").length, then("old-password").length], [1, 0]);
     });
 });
