@@ -35,12 +35,11 @@ export const OWNER = "etcd-cluster/owner";
 
 export const CURRENT_CA = "the CA";
 
-/** The keys of the ConfigMap of resources/tls/expiries.ts, and the one certificate there that may expire without harm. */
-export const [EXPIRIES, INHERITED_LIFETIME, PREVIOUS_CA] = [
-    "expiries",
-    "inherited-lifetime",
-    "the previous copy of the CA",
-];
+/** The one certificate in the ConfigMap of resources/tls/expiries.ts that may expire without harm. */
+export const PREVIOUS_CA = "the previous copy of the CA";
+/** The keys of the ConfigMap of resources/tls/expiries.ts. */
+export const EXPIRIES = "expiries";
+export const INHERITED_LIFETIME = "inherited-lifetime";
 
 /** The names of the Kubernetes objects of the cluster called `name`. */
 export const namesOf = (name: string) => ({

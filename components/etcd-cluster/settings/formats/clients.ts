@@ -138,7 +138,8 @@ function problemsOf(key: string, client: Record<string, unknown>): Problem[] {
         if (isUnresolved(grant)) {
             return [];
         }
-        const [byPrefix, byKey] = [grant.prefix !== undefined, grant.key !== undefined];
+        const byPrefix = grant.prefix !== undefined;
+        const byKey = grant.key !== undefined;
         return [
             ...fieldProblems(where, grant, GRANT),
             ...(byPrefix === byKey ? [{ key: where, value: grant, fix: "Set exactly one of prefix and key." }] : []),

@@ -62,7 +62,8 @@ const isOn = (flags: Record<string, string>, [flag, gate]: Toggle) =>
 /** Flags that are valid alone but conflict with each other, each with its fix. */
 export function flagConflicts(flags: Record<string, string>, tls: boolean): [name: string, fix: string][] {
     const number = (name: string, otherwise: number) => Number(flags[name] ?? otherwise);
-    const [heartbeat, election] = [number("heartbeat-interval", 100), number("election-timeout", 1000)];
+    const heartbeat = number("heartbeat-interval", 100);
+    const election = number("election-timeout", 1000);
     const given = Object.keys(flags);
     const found: [string, string][] = [];
     if (election < 5 * heartbeat) {
@@ -72,7 +73,7 @@ export function flagConflicts(flags: Record<string, string>, tls: boolean): [nam
             `Make election-timeout (${election}) at least five times heartbeat-interval (${heartbeat}).`,
         ]);
     }
-    const [min = "TLS1.2", max] = [flags["tls-min-version"], flags["tls-max-version"]];
+    const { "tls-min-version": min = "TLS1.2", "tls-max-version": max } = flags;
     if (max !== undefined && min > max) {
         found.push(["tls-max-version", `Raise it to at least tls-min-version (${min}).`]);
     }

@@ -41,7 +41,8 @@ const minorOf = ({ version }: Sized): string => /\d+\.\d+/.exec(version)![0];
  * limit that is meant for a large key index does not count, or other workloads would need nodes that can supply it.
  */
 function entriesInMemory(options: Sized): number {
-    const [limit, ordinary] = [memoryLimit(options), memoryFor(options.quotaBackendBytes)];
+    const limit = memoryLimit(options);
+    const ordinary = memoryFor(options.quotaBackendBytes);
     const forIndex = memoryForTinyKeys(options.quotaBackendBytes) - ordinary;
     return Math.floor((LOG_SHARE * Math.min(limit, Math.max(ordinary, limit - forIndex))) / entryBytes(options));
 }
@@ -67,7 +68,8 @@ function fittingEntries(options: Sized): { snapshotCount: number; catchUpEntries
 
 /** The flag for catch-up entries: under the name that the user chose, else that of the version. 3.4 has none. */
 function catchUpFlag(options: Sized): string | undefined {
-    const [current, experimental] = ["snapshot-catchup-entries", "experimental-snapshot-catchup-entries"];
+    const current = "snapshot-catchup-entries";
+    const experimental = "experimental-snapshot-catchup-entries";
     if (minorOf(options) === "3.4") {
         return undefined;
     }

@@ -44,7 +44,8 @@ function conflicts(given: EtcdClusterArgs, invalid: Set<Key>): Problem[] {
     const argsOf = (keys: Key[]) => Object.fromEntries(keys.map((key) => [key, given[key]])) as PlainArgs;
     const valid = KEYS.filter((key) => !invalid.has(key));
     const known = valid.filter((key) => !isUnresolved(given[key]));
-    const [args, options] = [argsOf(valid), resolve(argsOf(known))];
+    const args = argsOf(valid);
+    const options = resolve(argsOf(known));
     const usable = { conflict: known, presence: valid, warning: [] as Key[] };
     return CHECKS.filter(({ kind, keys }) => keys.every((key) => usable[kind].includes(key))).flatMap((check) => {
         const key = check.keys[0]!;

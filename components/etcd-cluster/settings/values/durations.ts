@@ -1,7 +1,9 @@
 /** Spellings of durations: `1d`, `1h30m`, `1.5h`, `2 hours`. A number without a unit is ambiguous, and so is `M`. */
 import { rewritten } from "./scalar-spelling";
 
-const [SECOND, MINUTE, HOUR] = [1000, 60_000, 3_600_000];
+const SECOND = 1000;
+const MINUTE = 60_000;
+const HOUR = 3_600_000;
 
 const UNITS: [names: RegExp, milliseconds: number][] = [
     [/^(ms|milliseconds?)$/i, 1],

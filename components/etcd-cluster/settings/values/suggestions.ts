@@ -19,7 +19,8 @@ export const didYouMean = (name: string | undefined): string => (name === undefi
 function distanceBetween(a: string, b: string): number {
     const rows = [Array.from({ length: b.length + 1 }, (_, j) => j)];
     for (let i = 1; i <= a.length; i++) {
-        const [above, row] = [rows[i - 1]!, [i]];
+        const above = rows[i - 1]!;
+        const row = [i];
         for (let j = 1; j <= b.length; j++) {
             const isSwap = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
             const substitution = above[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);

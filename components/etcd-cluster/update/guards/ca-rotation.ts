@@ -16,12 +16,14 @@ export interface CaLists {
 
 /** One message if the desired list is refused, otherwise none. */
 export function caRefusals({ before, succeeded, desired }: CaLists): string[] {
-    const [from, to] = [listOf(before), listOf(desired)];
+    const from = listOf(before);
+    const to = listOf(desired);
     if (format(from) === format(to)) {
         return [];
     }
     const change = `  tlsCaGenerations cannot be changed from ${format(from)} to ${format(to)}: `;
-    const [currentSigner, nextSigner] = [from[0]!, to[0]!];
+    const currentSigner = from[0]!;
+    const nextSigner = to[0]!;
     if (!succeeded) {
         // Members may still run an older list. All that is known of it: it trusts the current signer, and its own signer is in
         // the current list.

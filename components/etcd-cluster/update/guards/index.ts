@@ -60,7 +60,8 @@ export function frozenInputs(
 export function refusals(change: Change): string[] {
     const permitted = GUARDS.flatMap((guard) => guard.permits?.(change) ?? []);
     return IMMUTABLE.flatMap(([key, { refusal, secret }]) => {
-        const [before, after] = [canonicalJson(change.before[key]), canonicalJson(change.after[key])];
+        const before = canonicalJson(change.before[key]);
+        const after = canonicalJson(change.after[key]);
         if (before === after || permitted.includes(key)) {
             return [];
         }

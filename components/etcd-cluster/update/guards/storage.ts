@@ -21,7 +21,8 @@ const targetOf = (inputs: Recorded) => inputs as unknown as StorageTarget;
 
 /** The changes that need new volumes. After a failed update the size may go back, because volumes that did grow do no harm. */
 function changesOf(before: Recorded, after: Recorded, succeeded: boolean): string[] {
-    const [from, to] = [targetOf(before), targetOf(after)];
+    const from = targetOf(before);
+    const to = targetOf(after);
     const shrinks = succeeded && parseQuantity(String(to.storageSize))! < parseQuantity(String(from.storageSize))!;
     const changed: Record<keyof StorageTarget, boolean> = {
         storageClass: from.storageClass !== to.storageClass,

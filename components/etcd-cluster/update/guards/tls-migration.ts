@@ -55,8 +55,10 @@ function follows(previous: Position, next: Position): boolean {
 
 /** One message if the change is refused, otherwise none. `succeeded` refers to the last `pulumi up`. */
 export function tlsRefusals(before: Recorded, after: Recorded, succeeded: boolean): string[] {
-    const [current, desired] = [settingsOf(before), settingsOf(after)];
-    const [from, to] = [positionOf(current), positionOf(desired)];
+    const current = settingsOf(before);
+    const desired = settingsOf(after);
+    const from = positionOf(current);
+    const to = positionOf(desired);
     const isSame = from.from === to.from && from.to === to.to && from.stage === to.stage;
     // In the first stage no member uses the new source yet, so a mistake in it can be corrected.
     const isCorrection = from.stage === "prepare" && to.stage === "prepare" && from.from === to.from;
