@@ -86,7 +86,7 @@ export const namesOf = (name: string) => ({
     restoreTemplate: `${name}-restore-template`,
     replayTemplate: `${name}-replay-template`,
     safetyTemplate: `${name}-safety-template`,
-    /** The objects that it creates from them. */
+    /** The objects that `etcd-cluster restore` creates from its templates. */
     restoreNow: `${name}-restore-now`,
     safetyNow: `${name}-safety-now`,
     /** The ConfigMap with the Grafana dashboard. */
@@ -211,7 +211,7 @@ export const userListSecretName = (name: string, hash: string) => `${name}-clien
 /** etcd recommends at most seven members. Nine leaves room for replacing some. */
 export const MAX_REPLICAS = 9;
 
-/** The ordinals of that many members, by default of all that can exist. */
+/** The ordinals of `count` members, by default of all that can exist. */
 export const ordinalsOf = (count = MAX_REPLICAS): number[] => [...Array(count).keys()];
 
 /** The key of the root password in its Secret. */

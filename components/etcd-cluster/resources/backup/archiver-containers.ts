@@ -11,7 +11,7 @@ type Container = k8s.types.input.core.v1.Container;
 const PROGRAM_SCRIPT = "backup/archiver.sh";
 const CA_DIRECTORY = "/toolbox/certificates";
 
-/** An init container that copies from its image into the toolbox, so that the program can use that in the Node.js image. */
+/** An init container that copies files from its image into the toolbox, for the program in the Node.js image. */
 const copying = (options: RestoringOptions, name: string, image: Container["image"], commands: string): Container => ({
     ...initContainers(options)[0],
     name,
@@ -22,7 +22,7 @@ const copying = (options: RestoringOptions, name: string, image: Container["imag
 const copyTools = (tools: string): string =>
     `for tool in ${tools}; do [ -e /toolbox/$tool ] || cp "\`which $tool\`" /toolbox/; done`;
 
-/** rclone keeps the CAs that its own image trusts. These are the places in Alpine, Debian, Red Hat and SUSE. */
+/** Copies the CAs that rclone's own image trusts, from their paths in Alpine, Debian, Red Hat and SUSE. */
 const COPY_CAS = `mkdir -p ${CA_DIRECTORY}; cat /etc/ssl/certs/*.crt /etc/ssl/certs/*.pem /etc/pki/tls/certs/*.crt /etc/ssl/*.pem >${CA_DIRECTORY}/all.crt 2>/dev/null || true`;
 
 export const programTools = (options: RestoringOptions): Container[] => [
@@ -40,7 +40,7 @@ export const courier = (options: RestoringOptions, env: Variables): Container =>
         ]),
     );
 
-/** It runs temporary etcds, so it has as much memory as a member. */
+/** The archiver's program runs temporary etcds, so its container has as much memory as a member. */
 export const programContainer = (options: RestoringOptions, name: string, command: string, env: Variables): Container =>
     running(options, command, etcdImageContainer(options, PROGRAM_SCRIPT, name, env));
 

@@ -15,7 +15,7 @@ import { programVolume } from "./archiver-bundle";
 import { courier, programContainer, programTools } from "./archiver-containers";
 import { backupAccount, RESTORING_KEYS, storePod, withBackup, withWorkSpace, type RestoringOptions } from "./store-pod";
 
-/** Beside a backup's work space: the verified copy, and the segments that wait during an outage of the store. */
+/** The space that the archiver needs beyond a backup's: the verified copy, and the segments that wait during an outage of the store. */
 const extraMebibytes = ({ quotaBackendBytes }: RestoringOptions): number =>
     Math.ceil(quotaBackendBytes / 2 ** 20) + 1280;
 
@@ -25,7 +25,7 @@ const WITHOUT_IDENTITY = {
     "azure.workload.identity/skip-containers": ARCHIVER_CONTAINER,
 };
 
-/** It does not wait for the members, because `etcd-cluster` reads the archive through this pod when they are lost. */
+/** The archiver does not wait for the members, because `etcd-cluster` reads the archive through its pod when they are lost. */
 export function registerArchiver(
     { name, options, parent }: Context,
     token: pulumi.Input<string>,

@@ -26,7 +26,7 @@ import {
 
 type Container = k8s.types.input.core.v1.Container;
 
-/** The time limit of a backup, including its retries, once the cluster is there. */
+/** The time limit of a backup, including its retries, once the members are reachable. */
 const DEADLINE_SECONDS = 3600;
 const WEEK_SECONDS = 7 * 86_400;
 /** Each retry is a new pod and uses a new name in the store. */

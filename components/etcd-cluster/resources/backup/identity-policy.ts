@@ -14,7 +14,7 @@ const GKE_METADATA_SERVER = [
     { to: addressPeers(["169.254.169.252/32"]), ports: portsOf("TCP", [987, 988]) },
 ];
 
-/** Undefined if none is needed. Azure's workload identity uses no agent. */
+/** Undefined if no policy is needed. Azure's workload identity uses no agent. */
 export function identityPolicy(options: Options): k8s.networking.v1.NetworkPolicyArgs | undefined {
     const { store, hasIdentity } = options.layout.backup!;
     const egress = store === "gcs" ? GKE_METADATA_SERVER : store === "s3" ? EKS_POD_IDENTITY : undefined;

@@ -42,7 +42,7 @@ export function backupLocation({ name, backup }: Options<"backup">): string | un
         : `PersistentVolumeClaim ${volume}, folder ${name}`;
 }
 
-/** `later` is available once the component has been constructed. */
+/** `later` returns the rollout's stage, and may be called only once the component has been constructed. */
 export function registerBackups(
     context: Context,
     token: pulumi.Output<string>,
@@ -136,7 +136,7 @@ export function registerBackupSchedule(
     }
 }
 
-/** Registers the restore Job while `recoverSnapshot` names a backup. Without it, the rollout would find nothing to recover from. */
+/** Registers the restore Job while `recoverSnapshot` names a backup. The rollout waits for it, to find the data to recover from. */
 export function registerRestore(
     context: Context,
     token: pulumi.Output<string>,

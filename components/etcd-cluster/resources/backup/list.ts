@@ -1,7 +1,7 @@
 /**
- * The Job that lists the backups (scripts/backup/list.sh). It stays suspended, and the command runs a copy of it. A PodTemplate
- * would do too, but the role `admin` may not create one. It does not depend on the members, so it exists in a new stack whose
- * restore has failed.
+ * The Job that lists the backups (scripts/backup/list.sh). It stays suspended, and `etcd-cluster` runs a copy of it. A
+ * PodTemplate would do too, but the role `admin` may not create one. It does not depend on the members, so it exists in a
+ * new stack whose restore has failed.
  */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";

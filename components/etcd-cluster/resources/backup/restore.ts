@@ -34,7 +34,7 @@ import {
 
 /** A backstop for the scripts' timeouts: 20 minutes to download, 20 to copy, and 10 for the member's pod to start. */
 const DEADLINE_SECONDS = 3600;
-/** Before the last day, an hour of writes may lie between two bases. */
+/** Extra time for a replay: in the part of the archive that is older than a day, an hour of writes may lie between two bases. */
 const REPLAY_SECONDS = 3 * 3600;
 
 export const deadlineOf = ({ rollback, replays }: Pick<RestorePod, "rollback" | "replays">): number =>

@@ -23,7 +23,7 @@ const KEYS: Mount = { name: "backup-key", mountPath: "/secrets/backup-key", read
 const VOLUME: Mount = { name: "backup", mountPath: VOLUME_DIR };
 
 const REQUESTS = { cpu: "50m", memory: "128Mi" };
-/** Beside two copies of the database: a temporary etcd's WAL files, and the tools. */
+/** The work space beyond two copies of the database: a temporary etcd's WAL files, and the tools. */
 const EXTRA_WORK_MIB = 256;
 
 /** A pod that restores a snapshot has the image and memory of a member. */
@@ -47,7 +47,7 @@ export const backupAccount = ({ name, backup }: Options<"backup">): string =>
 export const mayOwnVolume = ({ layout, podSecurity: mode }: Options): boolean =>
     layout.backup?.store === "volume" && mode === "fixed";
 
-/** Names the Job that does so (volume-job.ts). */
+/** Tells the scripts which Job makes an empty `backup.volume` writable. */
 export const volumeJobVariables = (options: Options): Variables =>
     mayOwnVolume(options) ? [{ name: "VOLUME_JOB", value: namesOf(options.name).backupVolume }] : [];
 
@@ -89,7 +89,7 @@ export function storeContainer(options: StoreOptions, script: string, name: stri
 
 /** A container that runs `script` in the etcd image, with the root password and as much memory as a member. */
 export function etcdImageContainer(options: RestoringOptions, script: string, name: string, env: Variables): Container {
-    // A LimitRange may cap the ratio of limit to request. With a member's default request, it admits both or neither.
+    // A LimitRange may cap the ratio of limit to request. With a member's default request, it admits this container if it admits a member.
     const defaults = withDefaultResources(
         { requests: { ...REQUESTS, memory: "256Mi" } },
         { limits: options.resources.limits },

@@ -72,9 +72,9 @@ function s3CompatibleRemote({ endpoint, addressing }: Plain<EtcdBackupS3>): Remo
     return {
         PROVIDER: "Other",
         ENDPOINT: endpoint,
-        // rclone uses path-style addressing for these by default.
+        // rclone uses path-style addressing for S3-compatible services by default.
         FORCE_PATH_STYLE: addressing === EtcdS3Addressing.VirtualHost ? "false" : undefined,
-        // Google, Ceph and many proxies rewrite this header or drop this parameter, which breaks the signature.
+        // Google, Ceph and many proxies rewrite Accept-Encoding or drop the parameter x-id, which breaks the signature.
         SIGN_ACCEPT_ENCODING: "false",
         USE_X_ID: "false",
     };

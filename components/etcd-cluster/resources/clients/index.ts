@@ -34,7 +34,7 @@ function registerLogin(name: string, client: ClientLayout, generation: number, p
 
 /** The users that the rollout creates. */
 export interface Logins {
-    /** The Secret that lists them. */
+    /** The Secret that lists the users. */
     secretName: pulumi.Input<string>;
     users: pulumi.Output<string>[];
 }
@@ -43,7 +43,7 @@ export interface Clients {
     /** The Secret that lists the users for the rollout to create. Empty without `clients`. */
     userList: pulumi.Resource[];
     logins?: Logins;
-    /** The map itself is plain. As one Output, it would be unknown for every application in a preview that adds a client. */
+    /** The map of outputs is plain. As one Output, it would be unknown for every application in a preview that adds a client. */
     outputs: (afterAll: AfterAll) => Record<string, EtcdClientOutputs>;
     /** Registers the applications' Secrets, whose users the rollout creates. `expiries` are those of their generated certificates. */
     registerSecrets: (after: After<"rolledOut">) => {

@@ -43,7 +43,7 @@ export function registerTokenType(context: Context): pulumi.Output<EtcdAuthToken
 const changeWarning = (type: EtcdAuthTokenType): string =>
     `authTokenType changes to ${type}: while the members restart, password logins may fail, and anyone who can reach the client port can guess a valid token${type === "simple" ? ", until the members are restarted a second time" : ""}. Restrict access first. See docs/clients.md, 'Change the token type'.`;
 
-/** etcd reads the lifetime of a JWT from the first variable, and that of a simple token from the second. */
+/** etcd reads the lifetime of a JWT from ETCD_AUTH_TOKEN, and that of a simple token from ETCD_AUTH_TOKEN_TTL. */
 export function tokenVariables(
     { authTokenTtl }: Options<"authTokenTtl">,
     tokenType: pulumi.Input<EtcdAuthTokenType>,

@@ -37,7 +37,7 @@ export interface Prerequisites {
     request: k8s.core.v1.ConfigMap;
     volumes: Volumes;
     tokenType: pulumi.Output<EtcdAuthTokenType>;
-    /** See registerDryRunSwitch. */
+    /** An object that awaits this value skips the provider's dry run in some previews; see registerDryRunSwitch. */
     awaited: pulumi.Output<string>;
 }
 
@@ -60,7 +60,7 @@ export function registerPrerequisites(
     const jwtKey = jwtKeySecret(options, credentials.jwtKey);
     const prepared = [
         new k8s.core.v1.Service(`${name}-headless`, headlessService(options), opts),
-        // One for every possible member, because `kubectl scale` creates no Service.
+        // Every possible member gets a Service, because `kubectl scale` creates none.
         ...(options.stableAddresses ? ordinalsOf() : []).map(
             (ordinal) => new k8s.core.v1.Service(`${name}-stable-${ordinal}`, stableService(options, ordinal), opts),
         ),
@@ -108,7 +108,7 @@ export function registerStatefulSet(
             dependsOn: allOf(after),
             ...PERMANENT,
             ...protection,
-            // In a storage migration, the check has already deleted it without its pods. At any other time a replacement
+            // In a storage migration, the check has deleted the StatefulSet without its pods. At any other time a replacement
             // must fail on the name conflict instead of deleting them, because `--target` skips the guards.
             deleteBeforeReplace: isMigrating,
             // Most guides advise recreating a StatefulSet with a larger PVC template, which then stays.

@@ -35,12 +35,12 @@ export function requestConfigMap(
                 ),
                 ...(permit && {
                     [BOOTSTRAP_PERMIT]: permit.permitted as pulumi.Output<string>,
-                    // No pod reads this one. A change reruns the rollout, which reports a bootstrap that is not permitted.
+                    // No pod reads this annotation. A change reruns the rollout, which reports a bootstrap that is not permitted.
                     [RECORDED_STATE]: permit.current as pulumi.Output<string>,
                 }),
                 // Members that run a newer minor version downgrade their data to this one.
                 [ETCD_MINOR]: resolved(options, ["version"], ({ version }) => version.split(".").slice(0, 2).join(".")),
-                // No pod reads this one; see storageCheckJob.
+                // No pod reads this annotation. A change reruns storageCheckJob.
                 ...(options.confirmStorageMigration && {
                     "etcd-cluster/storage-migration": options.confirmStorageMigration,
                 }),

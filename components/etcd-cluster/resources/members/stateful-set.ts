@@ -1,6 +1,4 @@
-/**
- * The StatefulSet. Its pod template holds neither the replica count nor the member list, so scaling restarts no pod.
- */
+/** The StatefulSet. Its pod template holds neither the replica count nor the member list, so scaling restarts no pod. */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { createHash } from "crypto";
@@ -33,7 +31,7 @@ export function statefulSet(
                 ...(owner !== undefined && { [OWNER]: owner }),
                 // Do not wait for the pods here: they may need the rollout in order to become Ready.
                 "pulumi.com/waitFor": "jsonpath={.status.observedGeneration}",
-                // Kept outside the pod template, so that a resize restarts no member.
+                // The size is kept outside the pod template, so that a resize restarts no member.
                 ...(volumes && { [STORAGE_SIZE]: volumes.resizedTo as pulumi.Output<string> }),
             },
         },

@@ -1,4 +1,4 @@
-/** Alerts on continuous backups. Two archivers run during a rollout, so the better one counts. */
+/** Alerts on continuous backups. Two archivers run during a rollout, so each alert uses the better of their values. */
 import type { Alert } from "./alert";
 
 export function archiveAlerts(cluster: string, namespace: string): Alert[] {

@@ -64,7 +64,7 @@ function fixedDate(certificate: string, end: string, lifetime?: string): string 
     return `label_replace(${date}, "certificate", "${certificate}", "", "")`;
 }
 
-/** A certificate can last a month or less, so only those count whose renewal is overdue. */
+/** A certificate from cert-manager may last a month or less, so the alert counts it only if its renewal is overdue. */
 function fromCertManager(options: Options, namespace: string): string[] {
     const { tls, name, layout } = options;
     const own = [

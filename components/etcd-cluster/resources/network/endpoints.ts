@@ -12,7 +12,7 @@ import { allOf, type After, type Context } from "../shared/context";
 import { refuseOtherClass } from "./class-guard";
 import { clientService, memberService } from "./services";
 
-/** The component's outputs of the same names. */
+/** The URLs that become the component's outputs. */
 export interface Endpoints {
     endpoint: pulumi.Output<string>;
     endpoints: pulumi.Output<string[]>;

@@ -25,12 +25,12 @@ export const JOB_ROLES = {
 } as const;
 export type JobRole = keyof typeof JOB_ROLES;
 
-/** What a Job's pod reads if it has `scriptEnvironment`. */
+/** The options that a Job's pod reads if it has `scriptEnvironment`. */
 export const JOB_KEYS = [...JOB_POD_KEYS, ...SCRIPT_KEYS] as const;
 
 export interface JobPod extends Omit<k8s.types.input.core.v1.PodSpec, "containers" | "initContainers" | "volumes"> {
     serviceAccountName: string;
-    /** They run after those that install the tools. */
+    /** These init containers run after the ones that install the tools. */
     initContainers?: Container[];
     containers: Container[];
     /** The program's volumes need not be listed. One that is listed here replaces that of the same name. */

@@ -12,17 +12,17 @@ type Annotations = Record<string, pulumi.Input<string>>;
 /** A backstop for a pod that never starts. The scripts give up sooner if they see no progress. */
 const DEADLINE_SECONDS = 1800;
 
-/** By default, a scheduled run that is later than this is skipped. The next one does the same work. */
+/** By default, a scheduled run that is later than this is skipped. The next run does the same work. */
 const STARTING_DEADLINE_SECONDS = 600;
 
-/** The next `pulumi up` could not resume a Job that has failed. Whoever waits for it decides when to give up. */
+/** A background Job must not fail, because the next `pulumi up` could not resume it. The pod that waits for the Job decides when to give up. */
 const ENDLESS_RETRIES = 1000;
 
 const metadataOf = (options: Options, role: JobRole, name: string): Metadata =>
     metadata(options, name, JOB_ROLES[role].labels(options.name), role);
 
 interface Waiting {
-    /** Only this ends a long wait: the provider's own timeout starts again whenever its cache resyncs. */
+    /** Only the Job's deadline ends a long wait: the provider's own timeout starts again whenever its cache resyncs. */
     deadlineSeconds?: number;
     annotations?: Annotations;
 }
@@ -70,7 +70,7 @@ export function backgroundJob(
     template: Template,
     state?: "suspended",
 ): k8s.batch.v1.JobArgs {
-    // That pod writes `suspend` too.
+    // The pod that resumes the Job writes `suspend` too, so Pulumi must force its own value.
     const annotations = { ...NOT_AWAITED, ...(state && FORCED) };
     return {
         metadata: { ...metadataOf(options, role, name), annotations },

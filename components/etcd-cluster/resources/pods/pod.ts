@@ -31,9 +31,9 @@ export const RESTRICTED: k8s.types.input.core.v1.SecurityContext = {
 };
 
 const TOOLBOX = { name: "toolbox", mountPath: "/toolbox" };
-/** For a container that does little work. GKE Autopilot would raise less, and Pulumi would see a change in every update. */
+/** The resources of a container that does little work. GKE Autopilot would raise lower requests, and Pulumi would see a change in every update. */
 export const SMALL = { requests: { cpu: "50m", memory: "64Mi" }, limits: { memory: "128Mi" } };
-/** For a script that calls kubectl. On a busy node a container gets only its CPU request, and with 10m each call times out. */
+/** The resources of a script that calls kubectl. On a busy node a container gets only its CPU request, and with 10m each call times out. */
 export const WITH_KUBECTL = { requests: { cpu: "100m", memory: "128Mi" }, limits: { memory: "256Mi" } };
 
 /** The command that runs a script with the toolbox's shell. */

@@ -44,7 +44,7 @@ export const rootLoginMounts = (options: Options): Mounts => [
 /** A member's data volume. */
 export const DATA = { name: PVC_TEMPLATE, mountPath: "/var/run/etcd" };
 
-/** The key that signs JWTs; see credentials/secrets.ts. */
+/** The key that signs JWTs; see ../credentials/secrets.ts. */
 export const JWT_KEY_FILE = "/secrets/jwt-key/jwt-key";
 
 export const etcdMounts = (options: Options): Mounts => [

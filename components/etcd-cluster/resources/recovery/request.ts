@@ -7,7 +7,7 @@ import type { Context } from "../shared/context";
 /**
  * The recovery request, "ORDINAL NONCE" or "ORDINAL NONCE FILE", while `recoverFrom` is set. The nonce lasts as long as
  * the setting: repeating `pulumi up` requests nothing new, but unsetting it and setting it again does. For a backup,
- * FILE is the unique name under which the restore Job (backup/restore.ts) copies the snapshot to the volume.
+ * FILE is the unique name under which the restore Job (../backup/restore.ts) copies the snapshot to the volume.
  */
 export function registerRecoveryRequest({ name, options, parent }: Context): pulumi.Output<string> | undefined {
     const { recoverFrom, recoverSnapshot } = options;

@@ -118,7 +118,7 @@ function rolloutPod(
     });
 }
 
-/** In a migration, Pulumi waits for the certificate instead, before the StatefulSet changes. */
+/** Whether the rollout waits for cert-manager. In a TLS migration, Pulumi waits for the certificate before the StatefulSet changes. */
 const awaitsCertificate = ({ tls, tlsMigration }: Options): boolean =>
     tls === "cert-manager" && tlsMigration === undefined;
 

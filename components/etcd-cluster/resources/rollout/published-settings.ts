@@ -8,7 +8,7 @@ import { resolved, type Options } from "../../settings/options";
 import { FIRST_CA } from "../../settings/topics/tls";
 import type { EtcdTls, EtcdTlsMigration } from "../../settings/types/tls";
 
-/** As a user would write them: empty and default lists are left out. */
+/** The settings as a user would write them: empty and default lists are left out. */
 export interface PublishedSettings extends StorageTarget {
     confirmStorageMigration?: string;
     tls: EtcdTls;
@@ -19,7 +19,7 @@ export interface PublishedSettings extends StorageTarget {
     tlsClientAuth?: boolean;
     tlsLifetime?: string;
     tlsExtraNames?: string[];
-    /** Only if a flag requires TLS. The command replaces the whole map, because the config may spell that flag differently. */
+    /** Set only if a flag requires TLS. `etcd-cluster` replaces the whole map, because the config may spell that flag differently. */
     etcdFlags?: Record<string, string>;
     /** The clients with `login: certificate`. This is no setting, and no procedure changes it. */
     certificateLogins?: string[];

@@ -20,7 +20,7 @@ export function serverVariables(
     return [
         ...variables({
             ETCD_QUOTA_BACKEND_BYTES: String(options.quotaBackendBytes),
-            // Without these two, etcd keeps every revision forever.
+            // Without a compaction mode and a retention, etcd keeps every revision forever.
             ETCD_AUTO_COMPACTION_MODE: compacts && (revisions ? "revision" : "periodic"),
             ETCD_AUTO_COMPACTION_RETENTION: compacts && (revisions ?? options.autoCompaction),
         }),

@@ -48,7 +48,7 @@ export type Stage = pulumi.Input<pulumi.Resource>[];
 interface Stages {
     /** Everything that a member's pod needs exists. */
     prepared: Stage;
-    /** So does everything that a backup pod needs. */
+    /** Everything that a backup pod needs exists. */
     backupPrepared: Stage;
     /** If the change needs a backup, it was taken. */
     backedUp: Stage;
@@ -62,7 +62,7 @@ interface Stages {
     restored: Stage;
     /** All members run the new template, and the applications' users exist. */
     rolledOut: Stage;
-    /** The backup store works. If it replaces another, this comes before `backedUp`. */
+    /** The backup store works. If it replaces another store, this stage comes before `backedUp`. */
     storeChecked: Stage;
     /** The applications' Secrets have their current content. */
     delivered: Stage;

@@ -35,7 +35,7 @@ const DIRECTORIES: Record<Workload, string[]> = {
 export function scriptsFor(workload: Workload): Scripts {
     const files = fs
         .readdirSync(SCRIPTS_DIR, { recursive: true, encoding: "utf8" })
-        // Before sorting, because a backslash sorts differently from a slash.
+        // The separators are replaced before sorting, because a backslash sorts differently from a slash.
         .map((file) => file.replaceAll(path.sep, "/"))
         .filter((file) => isScript(file) && DIRECTORIES[workload].includes(path.dirname(file).split("/")[0]!))
         .sort();

@@ -36,7 +36,7 @@ export function migrationVariables(options: Options): Variables {
           });
 }
 
-/** Pulumi does not wait for it, because only the check can report why it is not bound. */
+/** Pulumi does not wait for the test PVC, because only the check can report why it is not bound. */
 export function testPvc(options: Options): k8s.core.v1.PersistentVolumeClaimArgs {
     return {
         metadata: { ...metadata(options, testVolumeOf(options)), annotations: { "pulumi.com/skipAwait": "true" } },
@@ -44,7 +44,7 @@ export function testPvc(options: Options): k8s.core.v1.PersistentVolumeClaimArgs
     };
 }
 
-/** Retries until it succeeds, so that the next `pulumi up` profits from a fix. */
+/** The test Job retries until it succeeds, so that the next `pulumi up` profits from a fix. */
 export function testVolumeJob(options: Options): k8s.batch.v1.JobArgs {
     const name = testVolumeOf(options);
     const pod = resolved(options, JOB_POD_KEYS, (plain) =>
@@ -65,8 +65,8 @@ export function testVolumeJob(options: Options): k8s.batch.v1.JobArgs {
 }
 
 /**
- * `request` is the resource version of the request ConfigMap, which holds the confirmation. So the Job runs again if that was
- * removed and set again, even if Pulumi never got to delete the Job in between.
+ * `request` is the resource version of the request ConfigMap, which holds the confirmation. So the Job runs again if the
+ * confirmation was removed and set again, even if Pulumi never got to delete the Job in between.
  */
 export function storageCheckJob(
     options: Options,

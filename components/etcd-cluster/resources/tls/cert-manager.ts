@@ -25,7 +25,7 @@ const hours = (count: number) => `${count}h0m0s`;
 const CA_LIFETIME = { duration: hours(10 * YEAR), renewBefore: hours(2 * YEAR) };
 const LIFETIME = { duration: hours(YEAR), renewBefore: hours(Math.floor(YEAR / 3)) };
 
-/** etcd reads every key encoding that cert-manager offers. The tests use this one. */
+/** etcd reads every key encoding that cert-manager offers. The tests use PKCS#8. */
 const KEY = { algorithm: "ECDSA", size: 256, encoding: "PKCS8" };
 
 function object(options: Options, kind: CertManagerObject["kind"], name: string, spec: object): CertManagerObject {

@@ -10,7 +10,7 @@ import type { Certificates } from "./generated-certificates";
 /** Times in RFC 3339 format, by a description of the certificate. */
 export type Expiries = Record<string, string>;
 
-/** It follows the Secrets, so that it never has the date of a certificate that an interrupted update did not deliver. */
+/** The ConfigMap is updated after the Secrets, so that it never has the date of a certificate that an interrupted update did not deliver. */
 export function registerExpiries(
     { name, options, parent }: Context,
     certificates: Certificates | undefined,

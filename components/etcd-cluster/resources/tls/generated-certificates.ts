@@ -1,7 +1,7 @@
 /**
  * The private CAs and the members' certificate for `tls: generated`. The first CA in `tlsCaGenerations` signs. `pulumi
  * up` renews a certificate that is close to expiry and keeps its key, so certificates stay valid when a CA certificate
- * is renewed. A new key means a new CA generation (ca-rotation-guard.ts).
+ * is renewed. A new key means a new CA generation (update/guards/ca-rotation.ts).
  */
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
@@ -25,7 +25,7 @@ export interface Certificates {
     expiry: pulumi.Output<string>;
     /** The CA that signs new certificates. */
     signer: Authority;
-    /** When that CA's first certificate expires. Clients may still hold it after it was reissued. */
+    /** When the signing CA's first certificate expires. Clients may still hold it after it was reissued. */
     firstCaExpiry: pulumi.Output<string>;
     /** Whether the stack is older than `tlsLifetime`, and has not set it. */
     inheritsLifetime: pulumi.Output<boolean>;
@@ -34,7 +34,7 @@ export interface Certificates {
 const YEAR = 365 * 24;
 const hoursIn = (duration: string): number => Math.floor(millisecondsIn(duration) / 3_600_000);
 
-/** The default of a new stack, and that of a stack from before `tlsLifetime`, which is the longest that Apple's clients accept. */
+/** The default lifetimes of a new stack and of one that is older than `tlsLifetime`. 825 days is the longest that Apple's clients accept. */
 const LIFETIME = { new: "4y", inherited: "825d" };
 
 /** The provider expects usage names with underscores. */
@@ -47,7 +47,7 @@ export interface Authority {
     privateKeyPem: pulumi.Output<string>;
     certPem: pulumi.Output<string>;
     expiry: pulumi.Output<string>;
-    /** The lifetime of the certificates that it signs. */
+    /** The lifetime of the certificates that this CA signs. */
     hours: pulumi.Output<number>;
 }
 
@@ -71,7 +71,7 @@ function registerCa(
             isCaCertificate: true,
             allowedUses: CA_USES,
             validityPeriodHours: 10 * YEAR,
-            // So no certificate that it signs outlives it.
+            // The CA is renewed early enough that no certificate that it signs outlives it.
             earlyRenewalHours: hours.apply((signed) => Math.max(2 * YEAR, signed)),
         },
         opts,

@@ -66,7 +66,7 @@ function dnsNames({ name, namespace, clusterDomain }: Options<"namespace" | "clu
     ];
 }
 
-/** The remaining names that cluster DNS resolves to a member. */
+/** The names beyond `dnsNames` that cluster DNS resolves to a member. */
 function otherClusterNames({
     name,
     namespace,
@@ -82,7 +82,7 @@ function otherClusterNames({
         `*.${headlessService}.${namespace}`,
         // OpenSSL and Node.js ignore a wildcard that is followed by a single label.
         ...ordinalsOf().map((ordinal) => `${name}-${ordinal}.${headlessService}`),
-        // Also without `stableAddresses`, because the members use both kinds of names while that setting changes.
+        // These names are included even without `stableAddresses`, because the members use both kinds while that setting changes.
         ...ordinalsOf().map((ordinal) => stableHost(name, ordinal, namespace, clusterDomain)),
         ...services.flatMap((service) => suffixes.map((suffix) => service + suffix)),
     ];

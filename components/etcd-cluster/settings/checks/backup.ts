@@ -2,7 +2,7 @@ import { namesOf } from "../../names";
 import { revisionsIn } from "../topics/storage";
 import { conflict, warning, type FeatureCheck } from "./findings";
 
-/** About five minutes of a busy cluster's writes. */
+/** The number of revisions that a busy cluster writes in about five minutes. */
 const SAFE_REVISIONS = 100_000;
 
 export const BACKUP_CHECKS: FeatureCheck[] = [

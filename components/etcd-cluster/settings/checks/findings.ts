@@ -8,7 +8,7 @@ import type { Key, PlainArgs } from "../values/setting";
 
 type Found<T> = T | undefined | false | (T | undefined | false)[];
 
-/** A text says what is wrong with the first of the check's keys, and what to do. */
+/** A finding that is a string says what is wrong with the first of the check's keys, and what to do. */
 export type Findings = Found<Problem | string>;
 
 /** `args` shows whether the user set an argument, and how it was written. */
@@ -20,7 +20,7 @@ export interface FeatureCheck {
     find: (options: EtcdOptions, args: PlainArgs) => Findings;
 }
 
-/** It runs once all of its keys are valid and resolved. */
+/** A check for an error. It runs once all of its keys are valid and resolved. */
 export const conflict = <K extends Key>(keys: readonly K[], find: Find<NoInfer<K>, Findings>): FeatureCheck => ({
     kind: "conflict",
     keys,
@@ -33,7 +33,7 @@ export const presenceConflict = <K extends Key>(
     find: (options: Options, args: Pick<EtcdClusterArgs, NoInfer<K>>) => Findings,
 ): FeatureCheck => ({ kind: "presence", keys, find });
 
-/** The default settings must cause none. */
+/** A check for a warning. The default settings must cause no warning. */
 export const warning = <K extends OptionKey>(
     keys: readonly K[],
     find: Find<NoInfer<K>, Found<string>>,

@@ -34,7 +34,7 @@ export const IMAGE_CHECKS: FeatureCheck[] = [
             !isSafeVersion(version) &&
             `version is ${version}, which has known vulnerabilities: a user who can read one key can watch all later keys (CVE-2026-73499), and connections to a TLS port can exhaust memory (CVE-2026-73500). Upgrade one minor version at a time, then unset allowVulnerableVersion.`,
     ),
-    // A tag without a version may point to that release.
+    // A tag without a version may point to busybox 1.38.0.
     warning(
         ["toolboxImage"],
         ({ toolboxImage }) =>

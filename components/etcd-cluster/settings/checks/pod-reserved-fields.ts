@@ -26,7 +26,7 @@ export const RESERVED_POD_FIELDS: Record<string, string> = {
 const RESOURCES = "resources and helperResources set it";
 const PROBE = "the rollout relies on the scripts' probes";
 
-/** Fields of the program's containers. A field that is neither here nor in the list below is refused too. */
+/** Fields of the program's containers. A field that is neither here nor in ALLOWED_CONTAINER_FIELDS is refused too. */
 export const RESERVED_CONTAINER_FIELDS: Record<string, string> = {
     image: "image, toolboxImage and kubectlImage set it",
     imagePullPolicy: "imagePullPolicy sets it",

@@ -47,7 +47,7 @@ export const RESERVED_VOLUMES = [
 /** Volumes that the user's containers must not mount: the data, the scripts' tools and state, and the token key. */
 export const PRIVATE_VOLUMES = [PVC_TEMPLATE, "toolbox", "state", "jwt-key"];
 
-/** The mount paths of those volumes, and the directory of etcd's binaries. */
+/** The mount paths of the program's volumes, and the directory of etcd's binaries. */
 export const RESERVED_PATHS = [
     ...["/toolbox", "/state", "/scripts", "/secrets", "/var/run/etcd", "/usr/local/bin"],
     ...["/work", "/backup", "/results", "/archiver", "/test-volume"],

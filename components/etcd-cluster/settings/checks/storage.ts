@@ -6,7 +6,7 @@ import type { PlainArgs } from "../values/setting";
 import { conflict, reservedLabels, warning, type FeatureCheck } from "./findings";
 
 export const STORAGE_CHECKS: FeatureCheck[] = [
-    // This applies even if existing volumes were expanded by hand, because a new or replacement volume gets `storageSize`.
+    // The quota must fit `storageSize` even if existing volumes were expanded by hand, because a new volume gets that size.
     conflict(
         ["quotaBackendBytes", "storageSize"],
         ({ storageSize, quotaBackendBytes }, args) =>

@@ -36,7 +36,7 @@ const DEFAULTS = {
     retention: EtcdBackupRetention.Job as EtcdBackupRetention,
     check: EtcdBackupCheck.Require as EtcdBackupCheck,
 };
-/** Limit per retention period. Listing thousands of backups is slow and adds little. */
+/** The most backups that one retention period may keep. Listing thousands of backups is slow and adds little. */
 const MAX_KEPT = 1000;
 
 /** `backup` with its defaults applied. */

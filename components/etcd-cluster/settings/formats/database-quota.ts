@@ -9,7 +9,7 @@ export const MAX_RECOMMENDED_QUOTA = 8 * GIBI;
 /** The minimum catches a forgotten unit: "8" means eight bytes. */
 export const MIN_QUOTA = 16 * MEBI;
 
-/** Space for file system overhead and the WAL files, which sizing.ts keeps within it. */
+/** Space for file system overhead and the WAL files, which ../options/sizing.ts keeps within it. */
 const OVERHEAD = 512 * MEBI;
 
 /**

@@ -3,7 +3,7 @@ import { TESTED_VERSIONS } from "./versions";
 
 export const ETCD_REPOSITORY = "gcr.io/etcd-development/etcd";
 
-/** Stored in the stack's state, so the field names must stay. */
+/** The default images are stored in the stack's state, so the field names must stay. */
 export interface DefaultImages {
     /** Checks and flags assume that all stacks have the same default minor version. */
     version: string;

@@ -5,7 +5,7 @@ import { mapOf } from "../values/respell";
 import { folded, type Spelling } from "../values/scalar-spelling";
 import { ALLOWED_FLAGS } from "./flags-allowed";
 
-/** Validation compares the flags with the etcd version. The newest one has every feature gate. */
+/** Spelling assumes the newest etcd, which has every feature gate. Validation compares the flags with the actual version. */
 const NEWEST_LINE = "3.7";
 
 const flagValues = mapOf((name) => {

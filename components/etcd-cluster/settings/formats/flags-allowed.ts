@@ -34,7 +34,7 @@ const inMilliseconds = (low: number, high: number, why = ""): Kind => ({
 
 const BOOLEAN = oneOf("true", "false");
 const DURATION = period(/^((\d{1,6}(\.\d{1,3})?)(ms|s|m|h)){1,4}$/, "a duration such as 500ms, 5s or 1h30m");
-/** For most durations, 0 disables a feature. With these, etcd would fail to start. */
+/** For most durations, 0 disables a feature. With the flags of this kind, etcd would fail to start. */
 const POSITIVE = period(
     /^(?=.*[1-9])((\d{1,6}(\.\d{1,3})?)(ms|s|m|h)){1,4}$/,
     "a duration above 0 such as 30s or 1h30m",

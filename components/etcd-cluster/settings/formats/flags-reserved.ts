@@ -5,7 +5,7 @@ const TLS = "tls and its related settings control it";
 const LOG = "etcd logs to the container's output, where kubectl reads it, and a log file would fill the volume";
 const V2 = "clients use the v3 API";
 
-/** Matched by prefix; the first match wins. */
+/** A flag is matched by prefix, and the first match wins. */
 export const RESERVED_FLAGS: [prefix: string, reason: string][] = [
     ["name", SCRIPTS],
     ["data-dir", SCRIPTS],

@@ -1,4 +1,4 @@
-/** The two steps for the volumes of a destroyed stack, as the preview and the doctor print them. */
+/** The commands that keep or delete the volumes of a destroyed stack, as the preview and the doctor print them. */
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 
 /** A PVC's part of `confirmKeptVolumes`. Must match scripts/lib/kept.sh. */

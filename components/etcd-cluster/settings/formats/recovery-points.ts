@@ -25,7 +25,7 @@ export function requestedBackup(recoverSnapshot: string | undefined): string | u
     return selector === "latest" ? selector : parseBackupName(selector);
 }
 
-/** With this prefix, it names a point of the continuous backups. */
+/** With this prefix, `recoverSnapshot` names a point of the continuous backups. */
 const FROM_ARCHIVE = "archive:";
 const TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|GMT|[+-]\d\d(?::?\d\d)?)$/i;
 

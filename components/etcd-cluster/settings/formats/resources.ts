@@ -38,7 +38,7 @@ const amount = (quantity: string) => parseQuantity(quantity)!;
 
 const RESOURCE_NAMES = ["cpu", "memory", "ephemeral-storage"];
 
-/** With less, etcd and the scripts' kubectl are OOM-killed at startup. */
+/** With less memory, etcd and the scripts' kubectl are OOM-killed at startup. */
 const MIN_MEMORY = 128 * 2 ** 20;
 
 /** The smallest quantity in Kubernetes is 1n. */

@@ -28,7 +28,7 @@ export const SUPPORTED_VERSIONS = [
     `with allowVulnerableVersion also ${VULNERABLE}`,
 ].join(", ");
 
-/** A shorter form, for the documentation. */
+/** The supported versions in a short form, for the documentation. */
 export const SUPPORTED_VERSIONS_SHORT = `${Object.entries(MIN_SAFE_PATCH)
     .map(([line, patch]) => `${line}.${patch}+`)
     .join(", ")
@@ -50,7 +50,7 @@ function meetsMinimum(table: Record<string, number>, version: string): boolean {
 /** Whether the scripts can run this version. */
 export const isSupportedVersion = (version: string): boolean => meetsMinimum(MIN_PATCH, version);
 
-/** Whether the advisories named above are fixed in this version. */
+/** Whether this version has no relevant published vulnerability. */
 export const isSafeVersion = (version: string): boolean => meetsMinimum(MIN_SAFE_PATCH, version);
 
 /** Whether this version can serve the v2 API. */

@@ -7,11 +7,11 @@ import type { EtcdClusterArgs } from "../types";
 import type { Problem } from "../values/problem";
 import { input, type Options } from ".";
 
-/** Whether the issuer can sign in every namespace. An unresolved Output is assumed to. */
+/** Whether the issuer can sign in every namespace. An issuer that is an Output is assumed to be cluster-scoped. */
 const isClusterScoped = (issuer: unknown): boolean =>
     isUnresolved(issuer) || (typeof issuer === "string" && parseIssuer(issuer)?.kind.includes("Cluster") === true);
 
-/** A client's namespace that is an Output is assumed to be another one, since it would not be set otherwise. */
+/** A client's namespace that is an Output is assumed to differ from the cluster's, since it would not be set otherwise. */
 const mayShareNamespace = (ofCluster: unknown, ofClient: unknown) =>
     ofClient === undefined || ofClient === ofCluster || (isUnresolved(ofCluster) && !isUnresolved(ofClient));
 
@@ -20,7 +20,7 @@ export const isIssuedTo = (options: Options, client: ClientLayout): boolean =>
     options.tls === "cert-manager" &&
     (mayShareNamespace(input(options, "namespace"), client.namespace) || isClusterScoped(input(options, "tlsIssuer")));
 
-/** Verifies that assumption: one problem for each client that would lack its Certificate. `values` are the resolved `args`. */
+/** One problem for each client whose namespace, an Output, turns out to be the cluster's. `values` are the resolved `args`. */
 export function clientNamespaceProblems(args: EtcdClusterArgs, values: EtcdClusterArgs): Problem[] {
     if (args.tls !== "cert-manager" || isClusterScoped(args.tlsIssuer)) {
         return [];

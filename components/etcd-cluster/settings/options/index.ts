@@ -64,6 +64,6 @@ export function resolved<K extends OptionKey, T>(
     return derive(inputsOf(options, keys), (values) => build({ ...options, ...values } as Options<K>));
 }
 
-/** Options as they are, by key. */
+/** The options in `keys`, with their Outputs unresolved. */
 export const inputsOf = (options: Options, keys: readonly OptionKey[]): Record<string, unknown> =>
     Object.fromEntries(keys.map((key) => [key, valueOf(options, key)]));

@@ -11,7 +11,7 @@ const MEBI = 2 ** 20;
 
 /** etcd's own defaults. Nothing is ever raised above them. */
 const ETCD_DEFAULTS = { requestBytes: 1.5 * MEBI, snapshotCount: 10_000, catchUpEntries: 5000 };
-/** Fewer would make snapshots more frequent without saving a WAL file. From 3.6 on, etcd also trims its log in memory at this interval. */
+/** Fewer raft entries would make snapshots more frequent without saving a WAL file. From 3.6 on, etcd also trims its log in memory at this interval. */
 const MIN_ENTRIES = 100;
 
 /** Shares of the memory limit: for the raft log, and for the whole Go heap. The rest is for kubectl, etcdctl and the page cache. */
@@ -92,7 +92,7 @@ export function sizedFlags(options: Sized): Record<string, string> {
     };
 }
 
-/** Without it Go lets the heap grow to twice what is in use, whatever the container's limit is. */
+/** Without GOMEMLIMIT, Go lets the heap grow to twice what is in use, whatever the container's limit is. */
 export const goMemoryLimit = (options: Pick<Sized, "resources">): string =>
     `${Math.floor((HEAP_SHARE * memoryLimit(options)) / MEBI)}MiB`;
 

@@ -1,4 +1,4 @@
-/** Migration from a running cluster. */
+/** The settings for a migration from a running cluster. */
 import { isHost, isListOf, type Check } from "../values/checks";
 import { address } from "../values/scalar-spelling";
 import { BOOLEAN, RESTARTS, type Settings } from "../values/setting";

@@ -5,10 +5,10 @@ import { isInteger, isObjectName, isOneOf, isText, secondsIn } from "../values/c
 import { duration } from "../values/durations";
 import { BOOLEAN, REFUSED, RESTARTS, type Settings } from "../values/setting";
 
-/** etcd's limit. An existing password may be longer, because older versions ignored the excess. */
+/** 72 characters is etcd's limit. An existing password may be longer, because older versions ignored the excess. */
 const PASSWORDS = "8 to 72 printable ASCII characters";
 
-/** Holds the old password during a rotation. */
+/** The Secret's key that holds the old password during a rotation. */
 export const PREVIOUS_KEY = "previous";
 
 export const DEFAULT_TOKEN_TTL: Record<EtcdAuthTokenType, string> = { simple: "24h", jwt: "10m" };

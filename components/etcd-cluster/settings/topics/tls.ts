@@ -17,7 +17,7 @@ const isCaList = isListOf(isInteger(1, 999_999), 3, (items) => items.length > 0 
 /** A host, or a wildcard for the hosts of a domain. */
 const isCertificateName: Check = (value) => typeof value === "string" && isHost(value.replace(/^\*\./, "wildcard."));
 
-/** The kind in `tlsIssuer`. */
+/** Corrects the spelling of the kind in `tlsIssuer`. */
 const issuer = rewritten((given) =>
     given.replace(/^[^/]+(?=\/)/, (kind) => String(choice(["Issuer", "ClusterIssuer"])(kind) ?? kind)),
 );

@@ -5,13 +5,13 @@ const UNPRINTABLE = new RegExp(`\\p{Cc}|${INVISIBLE.source}`, "gu");
 
 const hexCode = (character: string): string => character.codePointAt(0)!.toString(16);
 
-/** Such as U+00A0. */
+/** A character's code point, such as U+00A0. */
 export const codePoint = (character: string): string => `U+${hexCode(character).toUpperCase().padStart(4, "0")}`;
 
 export const printable = (text: string): string =>
     text.replace(UNPRINTABLE, (character) => `\\u{${hexCode(character)}}`);
 
-/** Describes the first such character, if there is one. */
+/** Describes the first invisible character in the text, if there is one. */
 export function describeInvisible(text: string): string | undefined {
     const [character] = INVISIBLE.exec(text) ?? [];
     if (character === undefined) {

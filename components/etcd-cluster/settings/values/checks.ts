@@ -10,9 +10,9 @@ import { parseQuantity } from "./quantity";
 
 export interface Check {
     (value: unknown): boolean;
-    /** The valid values, if they can be listed. spelling/ accepts other spellings of them. */
+    /** The valid values, if they can be listed. respell.ts accepts other spellings of them. */
     choices?: readonly string[];
-    /** For a list, the check of an item. spelling/ accepts a single item for the list. */
+    /** For a list, the check of an item. respell.ts accepts a single item for the list. */
     item?: Check;
     /** For a map, the check of an entry. */
     entryFix?: EntryFix;
@@ -126,14 +126,14 @@ export const isLabels: Check = isTextMap((name, text) => {
     return isLabelValue(text) ? undefined : `A label value has ${LABEL_RULE}.`;
 });
 
-/** Also the format of annotation names and load balancer classes. */
+/** A label's name. Annotation names and load balancer classes have the same format. */
 export function isLabelName(name: unknown): boolean {
     const parts = typeof name === "string" ? name.split("/") : [];
     const last = parts.pop();
     return isText(LABEL_TEXT)(last) && (parts.length === 0 || (parts.length === 1 && isObjectName(parts[0])));
 }
 
-/** Limit for one value. */
+/** The limit for the value of one annotation. */
 const MAX_ANNOTATION_LENGTH = 16_384;
 /** Kubernetes allows 256 KiB for all annotations of an object, including the program's own. */
 const MAX_ANNOTATION_BYTES = 255 * 1024;

@@ -12,7 +12,7 @@ const UNITS: [names: RegExp, milliseconds: number][] = [
     [/^(h|hrs?|hours?)$/i, HOUR],
     [/^(d|days?)$/i, 24 * HOUR],
     [/^(w|weeks?)$/i, 7 * 24 * HOUR],
-    // With their share of a leap day, so that four years are never short.
+    // A year includes its share of a leap day, so that four years are never short.
     [/^(y|yrs?|years?)$/i, 365.25 * 24 * HOUR],
 ];
 

@@ -3,7 +3,7 @@ import { isOutputOrPromise } from "../../util/unresolved";
 import { isRecord, NO_VALUE, type Check } from "./checks";
 import type { Problem } from "./problem";
 
-/** For a value that fails `check`. If no single entry is at fault, as in a list that is too long, the problem is the whole value. */
+/** The problems of a value that fails `check`. If no single entry is at fault, as in a list that is too long, the problem is the whole value. */
 export function entryProblems(key: string, value: unknown, check: Check, allowed: string): Problem[] {
     const problems = Array.isArray(value) ? itemProblems(key, value, check, allowed) : mapProblems(key, value, check);
     return problems.length > 0 ? problems : [{ key, value, allowed }];

@@ -40,7 +40,7 @@ export const fieldConflicts = (
         .filter(([applies]) => applies)
         .map(([, field, fix]) => ({ key: `${path}.${field}`, value: value[field], fix }));
 
-/** Outputs pass. `hint` is appended to the error for an unknown field. */
+/** The unknown, missing and invalid fields. A field that is an Output passes. `hint` is appended to the error for an unknown field. */
 export function fieldProblems(path: string, value: Record<string, unknown>, fields: Fields, hint = ""): Problem[] {
     const known = Object.entries(fields).filter(([key, { check, required }]) =>
         value[key] === undefined ? required : !isOutputOrPromise(value[key]) && !check(value[key]),

@@ -5,5 +5,5 @@ import { exactText } from "./scalar-spelling";
 
 export const labels = mapOf(() => ({ check: isLabelValue }));
 
-/** Text in which every character counts. */
+/** The spelling of annotations, in whose values every character counts. */
 export const annotations = mapOf(() => ({ check: (value) => typeof value === "string", onlySpelling: exactText }));

@@ -56,11 +56,11 @@ export const address = rewritten((given) =>
     given.replace(/^(\w+:\/\/)?[^/]*/, (origin) => origin.toLowerCase()).replace(/\/+$/, ""),
 );
 
-/** `5GiB`, `5 gi` or `5 G`. Not `5GB` or `5g`, which people use for both 5G and 5Gi. */
+/** Reads the sizes `5GiB`, `5 gi` and `5 G`, but not `5GB` or `5g`, which people use for both 5G and 5Gi. */
 export const size = rewritten((given) => {
     const [, amount, binary] = /^([\d.]+) *([kmgtp])ib?$/i.exec(given) ?? [];
     return binary === undefined ? given.replace(/(?<=\d) +(?=[kMGTP]$)/, "") : `${amount}${binary.toUpperCase()}i`;
 });
 
-/** `500 m` or `2 cores`. */
+/** Reads CPU amounts such as `500 m` or `2 cores`. */
 export const cpus = rewritten((given) => given.replace(/(?<=\d) *(cores?|v?cpus?)$/i, "").replace(/ +m$/, "m"));

@@ -31,7 +31,7 @@ type KindOf<V> = [V] extends [boolean]
 interface Layout {
     /** The paths that cannot be Outputs, each with a reason like that of `plain`. `*` stands for any field or item. */
     plain: Record<string, string>;
-    /** Computes `options.layout.KEY` from those paths, and from which fields are set. */
+    /** Computes `options.layout.KEY` from the paths in `plain`, and from which fields are set. */
     facts: (args: EtcdClusterArgs) => unknown;
 }
 
@@ -80,7 +80,7 @@ interface Common<K extends Key> extends Rule {
     layout?: Layout;
     /** Hidden in messages and left out of the options. */
     secret?: true;
-    /** Never normalized. This holds for secrets too. */
+    /** The value is never normalized. A secret is not normalized either. */
     verbatim?: true;
 }
 

@@ -22,7 +22,7 @@ import { loadClientLibrary } from "./client-library";
 import { isInline, type ProviderSettings } from "./provider-settings";
 import { proxyFor } from "./proxy";
 
-/** It keeps the provider's settings for the commands that messages print. */
+/** The clients of one API server, with the provider's settings for the commands that messages print. */
 export interface ApiServer extends ProviderSettings {
     core: CoreV1Api;
     apps: AppsV1Api;
@@ -69,7 +69,7 @@ export async function apiServerOf(settings: ProviderSettings, timeoutMs = TIMEOU
     }
     config.clusters = config.clusters.map((each) => ({ ...each, proxyUrl: each.proxyUrl ?? proxyFor(each.server) }));
     const authenticate = config.applySecurityAuthentication.bind(config);
-    // The one place that sees every request.
+    // Every request passes through authentication, so the timeout is set there.
     config.applySecurityAuthentication = (request) => {
         request.setSignal(AbortSignal.timeout(timeoutMs));
         return authenticate(request);

@@ -12,7 +12,7 @@ export const hasEngine = (): boolean => pulumi.runtime.getEngine() !== undefined
 export const checksAreOn = async (options: Options): Promise<boolean> =>
     (await known<boolean>(resolved(options, ["preflightChecks"], (plain) => plain.preflightChecks))) ?? false;
 
-/** For a check, which `preflightChecks` can turn off. */
+/** Connects for a preflight check. Undefined if `preflightChecks` is off. */
 export async function connectFor(options: Options, component: pulumi.Resource): ReturnType<Connect> {
     if (!(await checksAreOn(options))) {
         return undefined;

@@ -38,7 +38,7 @@ export async function providerValuesOf(component: pulumi.Resource): Promise<Valu
     return provider === undefined ? configured() : inputsOf(provider);
 }
 
-/** Those of them that select a cluster. Undefined if they are unknown or select none. */
+/** The provider's settings that select a cluster. Undefined if they are unknown or select none. */
 export async function providerSettingsOf(component: pulumi.Resource): Promise<ProviderSettings | undefined> {
     const values = await providerValuesOf(component);
     return values === undefined || values.renderYamlToDirectory ? undefined : selecting(values);

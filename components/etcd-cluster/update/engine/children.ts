@@ -40,7 +40,7 @@ export function trackChildren(
 }
 
 /**
- * It is permanent, and `pulumi destroy --exclude-protected` keeps whatever a protected resource depends on.
+ * The last resource is permanent, and `pulumi destroy --exclude-protected` keeps whatever a protected resource depends on.
  *
  * With `--continue-on-error`, the engine skips it after any failure. It would then delete the previous scripts and keys, which
  * running pods still mount, unless the program fails.

@@ -8,7 +8,7 @@ export type Hooks = Partial<
 >;
 
 export interface Extension {
-    /** For the component itself. */
+    /** The hooks of the component itself. */
     hooks?: Hooks;
     /** Returns a child's new options. */
     forChild?(child: pulumi.ResourceTransformationArgs): pulumi.ResourceOptions;

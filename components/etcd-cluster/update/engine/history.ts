@@ -1,4 +1,4 @@
-/** What the engine knows about earlier runs. It tells that only to the component's hooks. */
+/** What the engine knows about earlier runs, which it passes only to the component's hooks. */
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { History } from "../../resources/shared/context";
@@ -24,7 +24,7 @@ export function watchHistory(name: string): Extension & { of(component: pulumi.R
     return { hooks, of };
 }
 
-/** Recorded on the component, so that the first update of an older stack always has `previousInputs`, which lack it. */
+/** The component records this input, so that the first update of an older stack always has `previousInputs`, which lack it. */
 export const FORMAT_INPUT = { format: 6 };
 
 /**

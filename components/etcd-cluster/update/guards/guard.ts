@@ -9,7 +9,7 @@ export interface Change {
     after: Recorded;
     /** Whether the last `pulumi up` succeeded. */
     succeeded: boolean;
-    /** The outputs of that update. A failed one leaves none. */
+    /** The outputs of the last `pulumi up`. A failed update leaves none. */
     outputs: { version?: unknown; rootPassword?: unknown };
     /** How a printed kubectl command starts. */
     kubectl: string;
@@ -24,6 +24,6 @@ export interface Guard {
     permits?(change: Change): Key[];
     refusals(change: Change): string[];
     warnings?(change: Change): (string | undefined)[];
-    /** Its refusals show that the cluster has run, so they come without the cleanup commands. */
+    /** This guard's refusals show that the cluster has run, so they come without the cleanup commands. */
     concernsRunningCluster?: true;
 }

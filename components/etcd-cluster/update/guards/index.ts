@@ -27,7 +27,7 @@ import { STORAGE_GUARD } from "./storage";
 import { TLS_GUARD } from "./tls";
 import { VERSION_GUARD } from "./version";
 
-/** Only the cluster knows whether the setting may be removed, so ../preflight/old-members.ts compares this input. */
+/** Only the cluster knows whether `joinExisting` may be removed, so ../preflight/old-members.ts compares this input. */
 const JOIN_GUARD: Guard = {
     record: (options) => ({ isJoining: isJoining(options) }),
     refusals: () => [],

@@ -47,7 +47,7 @@ export const PASSWORD_GUARD: Guard = {
     record: (options, { rootPassword, previousRootPassword }) => ({
         rootPassword: secretIfSet(rootPassword),
         previousRootPassword: secretIfSet(previousRootPassword),
-        // login-tokens.ts warns about a change of the token type.
+        // resources/credentials/login-tokens.ts warns about a change of the token type.
         ...inputsOf(options, ["rootPasswordSecret", "authTokenType"]),
     }),
     permits: ({ before, after, outputs }) => {

@@ -76,7 +76,7 @@ function isResized({ before, after }: Change): boolean {
     return from !== undefined && to !== undefined && from !== to;
 }
 
-/** The last update may or may not have failed because of the size. */
+/** Warns of a resize after a failed update, which may have failed because of the size. */
 const sizeWarning = (change: Change): string | undefined =>
     change.succeeded || !isResized(change)
         ? undefined

@@ -13,7 +13,7 @@ type TlsSource = Pick<EtcdOptions, "tls" | "tlsSecret" | "tlsIssuer" | "tlsCaGen
 
 const GUIDE = "See docs/tls-and-secrets.md, 'Change TLS on a running cluster'.";
 
-/** Defaults are not recorded. */
+/** Restores the TLS defaults, which are not recorded. */
 const settingsOf = (inputs: Recorded) =>
     ({ ...inputs, tls: inputs.tls ?? "off", tlsCaGenerations: inputs.tlsCaGenerations ?? FIRST_CA }) as TlsSource;
 

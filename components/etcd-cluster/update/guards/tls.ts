@@ -5,7 +5,7 @@ import { caRefusals } from "./ca-rotation";
 import type { Guard } from "./guard";
 import { tlsRefusals } from "./tls-migration";
 
-/** Whether both updates only use generated CAs, whose rotation ca-rotation-guard.ts guards. */
+/** Whether both updates use only generated CAs, so that ca-rotation.ts guards the change. */
 const isCaRotation = (before: Recorded, after: Recorded): boolean =>
     [before, after].every(({ tls, tlsMigration }) => tls === "generated" && tlsMigration === undefined);
 

@@ -19,8 +19,8 @@ const NO_PERMISSION = /cannot create resource|cannot set an ownerRef/;
 
 /**
  * Throws if Kubernetes admits the pods of `previous` but not those of `next`. In any other case a refusal is only a warning,
- * because a policy may treat the StatefulSet controller differently from this user. So it is in a preview, which has not created
- * the program's other resources.
+ * because a policy may treat the StatefulSet controller differently from this user. A preview only warns too, because it has not
+ * created the program's other resources.
  */
 export async function checkAdmission(
     connect: Connect,

@@ -1,4 +1,4 @@
-/** Stops a new stack that finds the volumes of a destroyed one. Where that is not certain, the pods decide by the volumes' content. */
+/** Stops a new stack that finds the volumes of a destroyed one. If the volumes' origin is uncertain, the pods decide by their content. */
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 
 import { allPvcNames } from "../../resources/shared/rbac";
@@ -29,7 +29,7 @@ export async function findKeptVolumes(
     if (adopt || (hasOwnToken && confirmKeptVolumes === undefined)) {
         return undefined;
     }
-    // By name, because a deployer need not have the permission to list them.
+    // The PVCs are read by name, because a deployer need not have the permission to list them.
     const read = (name: string) => tryRequest(api.core.readNamespacedPersistentVolumeClaim({ name, namespace }));
     const pvcs = (await Promise.all(allPvcNames(options).map(read)))
         .filter((pvc) => pvc !== undefined)

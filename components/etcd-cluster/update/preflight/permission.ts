@@ -4,7 +4,7 @@ import type { V1ResourceAttributes, V1SelfSubjectAccessReview } from "@kubernete
 import { PVC_TEMPLATE } from "../../names";
 import { tryRequest, type ApiServer } from "../api/api-server";
 
-/** Throws only if the API server says no. */
+/** Throws only if the API server confirms that the permission is missing. */
 export async function refuseWithoutPvcDeletion(
     { authorization }: ApiServer,
     name: string,

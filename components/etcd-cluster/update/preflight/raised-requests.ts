@@ -11,7 +11,7 @@ const containersOf = ({ spec }: Workload) => [
     ...(spec?.template.spec?.containers ?? []),
 ];
 
-/** A warning with the settings that end this, or undefined if `stored` has the requests that were `sent`. */
+/** A warning with the settings that request the raised amounts. Undefined if `stored` has the requests that were `sent`. */
 export function raisedRequestsWarning(sent: Workload, stored: Workload): string | undefined {
     const commands = containersOf(sent).flatMap(({ name, resources }) =>
         Object.entries(resources?.requests ?? {}).flatMap(([resource, amount]) => {

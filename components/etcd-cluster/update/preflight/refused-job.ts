@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "timers/promises";
 import { redacted } from "../../util/redact";
 import { isFinalRefusal, listEvents, listJobPods, tryRequest, type ApiServer, type Connect } from "../api/api-server";
 
-/** Most Jobs finish before the first poll. It also leaves time for a cause that the same `pulumi up` removes. */
+/** Most Jobs finish before the first poll. The delay also leaves time for the same `pulumi up` to remove the cause. */
 const FIRST_POLL_SECONDS = 30;
 const POLL_SECONDS = 10;
 /** How many polls in a row must find the pod unschedulable. That leaves an autoscaler a minute to react. */
@@ -64,7 +64,7 @@ export async function watchJob(
         const obstacle = job && (await tryRequest(findObstacle(api, job)));
         polls = obstacle === undefined ? 0 : polls + 1;
         const error = obstacle && polls >= obstacle.polls ? obstacle.text : undefined;
-        // The same method as in scripts/rollout/watch.sh.
+        // A deadline of one second fails the Job, as in scripts/rollout/watch.sh.
         const body = [{ op: "add", path: "/spec/activeDeadlineSeconds", value: 1 }];
         if (error !== undefined && (await tryRequest(api.batch.patchNamespacedJob({ name, namespace, body })))) {
             return pulumi.log.error(redacted(`gave up: ${error}`, secrets));
@@ -78,7 +78,7 @@ const pause = (seconds: number) => sleep(seconds * 1000, undefined, { ref: false
 
 interface Obstacle {
     text: string;
-    /** How many polls in a row must find it. */
+    /** How many polls in a row must find the obstacle. */
     polls: number;
 }
 

@@ -18,7 +18,7 @@ const named = ({ metadata }: V1ConfigMap | V1Job | V1StatefulSet): Named => ({
     namespace: metadata!.namespace!,
 });
 
-/** For a cluster-state ConfigMap that is about to be created. Every other object waits for it. */
+/** Refuses to create a cluster-state ConfigMap that exists. Every other object waits for that ConfigMap. */
 export async function refuseSecondClusterState(connect: Connect, next: V1ConfigMap, names: Names): Promise<void> {
     const api = await connect();
     const metadata = named(next);
@@ -55,7 +55,7 @@ async function isMigratedTo(connect: Connect, set: Named, target: string | undef
     return live !== undefined && !live.metadata?.deletionTimestamp && migrationOf(live) === target;
 }
 
-/** For a StatefulSet that is about to be created. Only a storage migration deletes the old one without its pods. */
+/** Refuses to create a StatefulSet that exists. Only a storage migration deletes the old one without its pods. */
 export async function refuseSecondStatefulSet(connect: Connect, next: V1StatefulSet): Promise<void> {
     if (await isMigratedTo(connect, named(next), migrationOf(next))) {
         const { name, namespace } = named(next);

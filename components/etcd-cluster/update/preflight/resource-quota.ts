@@ -1,5 +1,5 @@
 /**
- * Finds a ResourceQuota without room for larger members. A dry run cannot: it counts one more pod, whereas a rollout replaces each.
+ * Checks that each ResourceQuota allows larger members. A dry run would count one pod too many, because a rollout replaces pods.
  * The first member that does not fit would stay down.
  */
 import type { V1StatefulSet } from "@kubernetes/client-node";
@@ -18,7 +18,7 @@ function amountPerPod({ spec }: V1StatefulSet, counted: string): number {
 const shown = (counted: string, amount: number): string =>
     counted.endsWith("cpu") ? `${Math.ceil(amount * 1000)}m` : `${Math.ceil(amount / 2 ** 20)}Mi`;
 
-/** What is lacking, or undefined. A quota with scopes may not apply to the members, and is ignored. */
+/** Describes what the quotas lack, if anything. A quota with scopes may not apply to the members, and is ignored. */
 export async function quotaShortfall(
     { core }: ApiServer,
     next: V1StatefulSet,

@@ -2,8 +2,8 @@
  * Lets `pulumi up` finish after a kill, with the same settings or with the change reverted. The journal shows what Pulumi may have
  * done without recording it:
  *
- * - An object that it created is deleted: before it is created again, or before the rollout if it is no longer desired.
- * - An object that it updated gets an annotation. Otherwise Pulumi would see nothing to revert.
+ * - An object that Pulumi created is deleted: before it is created again, or before the rollout if it is no longer desired.
+ * - An object that Pulumi updated gets an annotation. Otherwise Pulumi would see nothing to revert.
  *
  * A deletion has no note, because a delete hook would break a plain `pulumi destroy`. A missing object gets a warning.
  */
@@ -38,13 +38,13 @@ const resourceKey = ({ type, name }: { type: string; name: string }): string => 
 export class Resumption {
     /** Undefined if the API server cannot be asked. */
     readonly journal: Promise<Journal | undefined>;
-    /** Must precede the other checks, which would mistake a leftover for the object in use. */
+    /** The hooks for creations. They must precede the preflight checks, which would mistake a leftover for the object in use. */
     readonly creations: Extension;
-    /** Must follow the other checks, because an update that they refuse has not begun. */
+    /** The hooks for updates. They must follow the preflight checks, because an update that a check refuses has not begun. */
     readonly updates: Extension;
     /** For each resource of this run, resolves when its notes have been removed. */
     private readonly resources = new Map<string, Promise<unknown>>();
-    /** The kinds and names of its objects. A note that a pod has forged must not get one of them deleted. */
+    /** The kinds and names of this run's objects. A note that a pod has forged must not get one of them deleted. */
     private readonly objects = new Set<string>();
 
     /** `context` is available once the component has been constructed. */
@@ -99,7 +99,7 @@ export class Resumption {
             !this.objects.has(`${kind} ${metadata.name}`) &&
             (metadata.namespace ?? namespace) === namespace;
         for (const creation of journal.creations().filter(isUndesired)) {
-            // The update does not need this, and the next one tries again.
+            // The update does not depend on the deletion, and the next update tries again.
             await withRedactedError(removeIfUnused(journal, creation, options.name), secrets).catch(
                 ({ message }: Error) => pulumi.log.warn(message),
             );
@@ -138,7 +138,7 @@ export class Resumption {
 
     /**
      * With `--replace`, Pulumi creates an object while the recorded one exists. That never happens to a Job, which it deletes first,
-     * or to a new component, for which owner.ts has found no other owner. So those need no note, which a destroy deletes.
+     * or to a new component, for which ../preflight/owner.ts has found no other owner. So those need no note, which a destroy deletes.
      */
     private async isUnrecorded(journal: Journal, creation: Creation): Promise<boolean> {
         const { history, options } = this.context();

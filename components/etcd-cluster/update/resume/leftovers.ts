@@ -82,7 +82,7 @@ async function waitForRestore(api: ApiServer, job: V1Job): Promise<void> {
 const isRestoring = ({ status }: V1Pod): boolean =>
     (status?.containerStatuses ?? []).some(({ name, state }) => name === "place" && state?.running !== undefined);
 
-/** For a leftover that is no longer desired. Its note stays as long as the object does. */
+/** Deletes a leftover that is no longer desired, unless it is in use. Its note stays as long as the object does. */
 export async function removeIfUnused(journal: Journal, creation: Creation, cluster: string): Promise<void> {
     const { api } = journal;
     const request = api.objects.read<Leftover>(creation);
