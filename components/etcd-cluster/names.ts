@@ -11,9 +11,7 @@ export const METRICS_PORT = 2381;
 
 /** Name of the PVC template. The PVCs are named `datadir-<pod>`. */
 export const PVC_TEMPLATE = "datadir";
-/** Name of the container that runs etcd. */
 export const CONTAINER = "etcd";
-/** Name of the container that runs the archiver's program. */
 export const ARCHIVER_CONTAINER = "archive";
 
 /** The annotation with Pulumi's recovery request. */
@@ -46,7 +44,6 @@ export const namesOf = (name: string) => ({
     statefulSet: name,
     headlessService: name,
     clientService: `${name}-client`,
-    /** The cluster-state ConfigMap. */
     clusterState: `${name}-formation`,
     /** The request ConfigMap, through which Pulumi requests a recovery. */
     recoveryRequest: `${name}-recovery`,
@@ -89,7 +86,6 @@ export const namesOf = (name: string) => ({
     /** The objects that `etcd-cluster restore` creates from its templates. */
     restoreNow: `${name}-restore-now`,
     safetyNow: `${name}-safety-now`,
-    /** The ConfigMap with the Grafana dashboard. */
     dashboard: `${name}-dashboard`,
     /** The defragmentation CronJob, its ServiceAccount and its Role. */
     defragmentation: `${name}-defrag`,
@@ -214,7 +210,6 @@ export const MAX_REPLICAS = 9;
 /** The ordinals of `count` members, by default of all that can exist. */
 export const ordinalsOf = (count = MAX_REPLICAS): number[] => [...Array(count).keys()];
 
-/** The key of the root password in its Secret. */
 export const PASSWORD_KEY = "password";
 
 export const DEFAULT_NAMESPACE = "default";

@@ -1,4 +1,3 @@
-/** Creates resource hooks. */
 import * as pulumi from "@pulumi/pulumi";
 import { AsyncResource } from "async_hooks";
 

@@ -3,7 +3,6 @@
 /** Replacing shorter values would garble a message, and they are too short to be credentials. */
 const MIN_LENGTH = 4;
 
-/** The strings in a value, at any depth. */
 export const stringsIn = (value: unknown): string[] =>
     typeof value === "string"
         ? [value]
@@ -11,7 +10,6 @@ export const stringsIn = (value: unknown): string[] =>
           ? Object.values(value ?? {}).flatMap(stringsIn)
           : [];
 
-/** Replaces each of the secrets in the text. */
 export const redacted = (text: string, secrets: string[]): string =>
     secrets
         .filter((secret) => secret.length >= MIN_LENGTH)

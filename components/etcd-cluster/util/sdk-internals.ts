@@ -14,7 +14,6 @@ const internalsOf = (output: pulumi.Output<unknown>): Internals => output as unk
 
 export const isKnown = (output: pulumi.Output<unknown>): Promise<boolean> => internalsOf(output).isKnown;
 
-/** An Output without a value. */
 export const unknownOutput = <T>(): pulumi.Output<T> =>
     pulumi.output((pulumi as unknown as { unknown: unknown }).unknown) as pulumi.Output<T>;
 

@@ -75,7 +75,6 @@ function storeVolumes(backup: Backup): { mount: Mount; volume: Volume }[] {
     ];
 }
 
-/** A container that runs `script` in the rclone image. */
 export function storeContainer(options: StoreOptions, script: string, name: string, env: Variables): Container {
     const { backup } = options;
     return scriptContainer(options, script, {

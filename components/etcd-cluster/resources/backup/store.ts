@@ -19,7 +19,6 @@ type Remote = Record<string, string | undefined>;
 /** The mount point of `backup.volume`. */
 export const VOLUME_DIR = "/backup";
 
-/** The name of the Secret with the store's credentials, if there is one. */
 export const storeSecret = ({ s3, azure, gcs }: Store): string | undefined => (s3 ?? azure ?? gcs)?.secret;
 
 export function storeEnvironment(store: Store): Variables {

@@ -52,7 +52,6 @@ export interface Clients {
     };
 }
 
-/** `certificates` is set with `tls: generated`. */
 export function registerClients(
     { name, options, parent }: Context,
     { endpoint, endpoints }: Endpoints,

@@ -104,7 +104,6 @@ export function panels(members: string): Panel[] {
     ];
 }
 
-/** For continuous backups. */
 export function archivePanels(name: string, namespace: string): Panel[] {
     const series = (metric: string) => `etcd_archive_${metric}{namespace="${namespace}", cluster="${name}"}`;
     return [

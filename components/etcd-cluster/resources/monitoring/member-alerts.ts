@@ -1,7 +1,6 @@
 /** Alerts on the members: whether they are up, agree on a leader, and are fast enough. */
 import { PER_CLUSTER, type Alert } from "./alert";
 
-/** The 99th percentile of a histogram, per member. */
 const p99 = (histogram: string, members: string) =>
     `histogram_quantile(0.99, sum by (namespace, job, pod, le) (rate(${histogram}_bucket{${members}}[5m])))`;
 

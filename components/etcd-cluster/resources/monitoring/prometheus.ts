@@ -62,7 +62,6 @@ const helperMonitor = (options: Options, name: string, matchLabels: Record<strin
         podMetricsEndpoints: [{ port: PORT, honorLabels: true }],
     });
 
-/** The PromQL label matchers that select the members' metrics. */
 export const memberMatchers = (name: string, namespace: string) => `namespace="${namespace}", job="${name}"`;
 
 /** `expiries` is set with `tls: generated`. */

@@ -36,7 +36,6 @@ export const SMALL = { requests: { cpu: "50m", memory: "64Mi" }, limits: { memor
 /** The resources of a script that calls kubectl. On a busy node a container gets only its CPU request, and with 10m each call times out. */
 export const WITH_KUBECTL = { requests: { cpu: "100m", memory: "128Mi" }, limits: { memory: "256Mi" } };
 
-/** The command that runs a script with the toolbox's shell. */
 export const scriptCommand = (script: string) => ["/toolbox/sh", `/scripts/${script}`];
 
 /** The official etcd images have no shell, so init containers copy a static busybox and kubectl into /toolbox. */
@@ -64,7 +63,6 @@ export function initContainers(options: Options<"imagePullPolicy" | "helperResou
     ];
 }
 
-/** An environment variable from the downward API. */
 const fromField = (name: string, fieldPath: string): k8s.types.input.core.v1.EnvVar => ({
     name,
     valueFrom: { fieldRef: { apiVersion: "v1", fieldPath } },

@@ -105,7 +105,6 @@ function withPodSettings(
     };
 }
 
-/** Adds the scheduling settings and image pull secrets. */
 function withScheduling(options: PodOptions, spec: Spec): Spec {
     const { imagePullSecrets, tolerations, nodeSelector, priorityClassName } = options;
     return {

@@ -1,4 +1,3 @@
-/** The pods' volumes and mounts. */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
@@ -23,7 +22,6 @@ const TLS_MOUNTS: Mounts = [
     { name: "other-tls", mountPath: OTHER_TLS_DIR, readOnly: true },
 ];
 
-/** The name of the Secret with the certificate of this source. */
 export const tlsSecretOf = (source: Options): pulumi.Input<string> =>
     input(source, "tlsSecret") ?? tlsName(source.name, source.tlsCaGenerations);
 
@@ -41,7 +39,6 @@ export const rootLoginMounts = (options: Options): Mounts => [
     ...TLS_MOUNTS.slice(0, certificateSources(options).length),
 ];
 
-/** A member's data volume. */
 export const DATA = { name: PVC_TEMPLATE, mountPath: "/var/run/etcd" };
 
 /** The key that signs JWTs; see ../credentials/secrets.ts. */

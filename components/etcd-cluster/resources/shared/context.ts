@@ -71,7 +71,6 @@ interface Stages {
 /** The stages that a feature waits for. */
 export type After<Name extends keyof Stages> = Pick<Stages, Name>;
 
-/** The value of `dependsOn` for these stages. */
 export const allOf = (stages: Partial<Stages>): Stage => Object.values(stages).flat();
 
 /** Resource options for a resource that lasts as long as the cluster. It inherits the component's `protect`. */

@@ -1,4 +1,3 @@
-/** The metadata that all objects of a cluster share. */
 import type * as pulumi from "@pulumi/pulumi";
 
 import { labelsOf } from "../../names";

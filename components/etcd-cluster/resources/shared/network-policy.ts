@@ -1,4 +1,3 @@
-/** Building blocks for NetworkPolicies. */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 

@@ -20,7 +20,6 @@ const TEST_MOUNT = { name: "test-volume", mountPath: "/test-volume" };
 /** Records on the Job which migration it has checked. */
 export const CHECKED = "etcd-cluster/made-for";
 
-/** The name of the test PVC and of the Job that writes to it. */
 export const testVolumeOf = ({ name, confirmStorageMigration }: Options): string =>
     testVolumeName(name, confirmStorageMigration!);
 

@@ -41,7 +41,6 @@ function object(options: Options, kind: CertManagerObject["kind"], name: string,
 
 const issuerOf = (name: string): IssuerRef => ({ name, kind: "Issuer", group: CERT_MANAGER_GROUP });
 
-/** Issues the self-signed CA certificate. */
 export function selfSignedIssuer(options: Options): CertManagerObject {
     return object(options, "Issuer", namesOf(options.name).selfSigned, { selfSigned: {} });
 }
@@ -66,7 +65,6 @@ export function caIssuer(options: Options): CertManagerObject {
     return object(options, "Issuer", ca, { ca: { secretName: ca } });
 }
 
-/** A certificate's subject and usages. */
 interface Request {
     commonName?: unknown;
     subject?: unknown;

@@ -42,7 +42,6 @@ const CA_USES = ["cert_signing", "crl_signing", "digital_signature"];
 /** A member uses the same certificate as a server and as a client. */
 const USES = ["digital_signature", "server_auth", "client_auth"];
 
-/** A CA's certificate and private key. */
 export interface Authority {
     privateKeyPem: pulumi.Output<string>;
     certPem: pulumi.Output<string>;

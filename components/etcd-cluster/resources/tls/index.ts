@@ -1,4 +1,3 @@
-/** Registers the members' certificate. */
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 

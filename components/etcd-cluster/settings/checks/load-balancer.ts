@@ -1,6 +1,5 @@
 /** Detects public load balancers, for preview warnings and the policy pack. */
 
-/** The relevant fields of a Service of type LoadBalancer. */
 export interface LoadBalancer {
     ranges: readonly string[];
     class: string | undefined;

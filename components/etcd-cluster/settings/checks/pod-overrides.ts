@@ -64,7 +64,6 @@ function container(list: string, each: Plain & { name: string }, sameKind: strin
     return sameKind.includes(each.name) ? builtInContainer(key, each) : userContainer(key, each);
 }
 
-/** An override of one of the program's containers. */
 function builtInContainer(key: string, each: Plain): Problem[] {
     const fields = Object.keys(each).filter((field) => !ALLOWED_CONTAINER_FIELDS.includes(field));
     return [
@@ -94,7 +93,6 @@ function builtInContainer(key: string, each: Plain): Problem[] {
     ];
 }
 
-/** A container that the user adds. */
 function userContainer(key: string, each: Plain): Problem[] {
     const ports = Array.isArray(each.ports) ? each.ports.filter(isRecord) : [];
     return [

@@ -39,7 +39,6 @@ const DEFAULTS = {
 /** The most backups that one retention period may keep. Listing thousands of backups is slow and adds little. */
 const MAX_KEPT = 1000;
 
-/** `backup` with its defaults applied. */
 export type Backup = Plain<EtcdBackup> & typeof DEFAULTS & { keep: typeof KEEP };
 
 export const backupOption = (args: EtcdClusterArgs): Backup | pulumi.Output<Backup> | undefined =>

@@ -1,4 +1,3 @@
-/** Spellings of `etcdFlags`. */
 import { isRecord } from "../values/checks";
 import { annotations } from "../values/map-spelling";
 import { mapOf } from "../values/respell";

@@ -97,5 +97,4 @@ export function flagConflicts(flags: Record<string, string>, tls: boolean): [nam
     return found;
 }
 
-/** Whether the flag works only with TLS. */
 export const requiresTls = (flag: string): boolean => /^(tls-|cipher-suites$)/.test(flag);

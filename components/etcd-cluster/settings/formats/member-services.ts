@@ -1,4 +1,3 @@
-/** The fields of `memberServices`. */
 import { ordinalsOf } from "../../names";
 import type { Plain } from "../../util/unresolved";
 import { ClientServiceType, type EtcdMemberServices } from "../types/network";
@@ -11,7 +10,6 @@ import { ANNOTATIONS, objectSetting } from "../values/setting";
 
 const ORDINAL = "%d";
 
-/** Replaces each `%d` with a member's ordinal. */
 export const withOrdinal = (text: string, ordinal: number) => text.replaceAll(ORDINAL, String(ordinal));
 
 /** The external hosts of all possible members, not only the current ones, so that scaling does not change the certificate. */

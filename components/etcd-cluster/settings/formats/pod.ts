@@ -52,7 +52,6 @@ export const affinityProblems = (key: string, value: unknown): Problem[] => [
     ...emptyEntries(key, value, MAX_DEPTH),
 ];
 
-/** Every item has a unique name. */
 function isNamedList(list: unknown): boolean {
     const names = Array.isArray(list) ? list.map((each) => (isRecord(each) ? each.name : undefined)) : [undefined];
     return names.every(isDnsLabel) && new Set(names).size === names.length;

@@ -46,7 +46,6 @@ const isResourceQuantity = atLeast(1e-9);
 
 const limitCheck = (name: string): Check => (name === "memory" ? atLeast(MIN_MEMORY) : isResourceQuantity);
 
-/** Requests and limits of a container. */
 const isResources: Check = (value) =>
     isRecord(value) &&
     Object.keys(value).every((key) => key === "requests" || key === "limits") &&
@@ -63,7 +62,6 @@ const quantities: Rule = {
     spelling: mapOf((name) => ({ check: isResourceQuantity, spelling: name === "cpu" ? cpus : size })),
 };
 
-/** The unknown fields in requests and limits. */
 function unknownResources(path: string, value: unknown): Problem[] {
     const lists = ["requests", "limits"];
     return [

@@ -1,4 +1,3 @@
-/** Validation of `tlsMigration`. */
 import { EtcdTls, EtcdTlsStage, type EtcdTlsMigration } from "../types/tls";
 import { isInteger, isObjectName, isOneOf } from "../values/checks";
 import { fieldConflicts, fieldProblems, type Fields } from "../values/fields";

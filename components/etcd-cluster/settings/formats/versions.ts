@@ -47,13 +47,11 @@ function meetsMinimum(table: Record<string, number>, version: string): boolean {
     return parsed !== undefined && min !== undefined && parsed.patch >= min;
 }
 
-/** Whether the scripts can run this version. */
 export const isSupportedVersion = (version: string): boolean => meetsMinimum(MIN_PATCH, version);
 
 /** Whether this version has no relevant published vulnerability. */
 export const isSafeVersion = (version: string): boolean => meetsMinimum(MIN_SAFE_PATCH, version);
 
-/** Whether this version can serve the v2 API. */
 export const supportsV2 = (version: string): boolean => ["3.4", "3.5"].includes(parse(version)?.line ?? "");
 
 /** The version that an image's tag names ("…:v3.6.16-amd64" is 3.6.16), or undefined. */

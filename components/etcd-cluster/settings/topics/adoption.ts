@@ -3,7 +3,6 @@ import { isHost, isListOf, type Check } from "../values/checks";
 import { address } from "../values/scalar-spelling";
 import { BOOLEAN, RESTARTS, type Settings } from "../values/setting";
 
-/** The URL of a member without TLS. */
 const isPlainUrl: Check = (value) => {
     const [, host, port] = (typeof value === "string" && /^http:\/\/([^/]+):([1-9]\d{0,4})$/.exec(value)) || [];
     return isHost(host) && Number(port) < 65_536;

@@ -1,4 +1,3 @@
-/** Scheduled backups. */
 import { BACKUP_SETTING, backupLayout, backupOption } from "../formats/backup";
 import { NO_RESTART, type Settings } from "../values/setting";
 

@@ -16,7 +16,6 @@ export const DEFAULT_TOKEN_TTL: Record<EtcdAuthTokenType, string> = { simple: "2
 /** Shell metacharacters are safe here because the password is passed in a file. */
 const isPassword = isText(/^[\x20-\x7e]{8,72}$/);
 
-/** A key of a Secret. */
 const isSecretKey = isText(/^(?!\.\.|\.$)[-._a-zA-Z0-9]+$/, 253);
 
 export const CREDENTIALS = {

@@ -1,4 +1,3 @@
-/** Alerts and dashboard. */
 import { derive, type Plain } from "../../util/unresolved";
 import type { EtcdMonitoring } from "../types/monitoring";
 import { isText } from "../values/checks";

@@ -1,4 +1,3 @@
-/** Services and network policies. */
 import { isIP } from "net";
 
 import { MEMBER_SERVICES } from "../formats/member-services";
@@ -7,7 +6,6 @@ import { isDnsLabel, isDomain, isHost, isInteger, isLabelName, isListOf, isOneOf
 import { hostName } from "../values/scalar-spelling";
 import { ANNOTATIONS, BOOLEAN, IN_PLACE, RESTARTS, type Settings } from "../values/setting";
 
-/** An IPv4 or IPv6 range. */
 const isCidr: Check = (value) => {
     const [, address = "", bits] = (typeof value === "string" && /^([0-9a-fA-F.:]+)\/(\d{1,3})$/.exec(value)) || [];
     const max = { 0: -1, 4: 32, 6: 128 }[isIP(address)]!;

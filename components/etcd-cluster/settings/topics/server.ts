@@ -1,4 +1,3 @@
-/** Flags of the etcd server. */
 import { flags } from "../formats/flag-spelling";
 import { isFlags } from "../formats/flags";
 import type { Check } from "../values/checks";

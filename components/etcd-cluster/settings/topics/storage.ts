@@ -49,7 +49,6 @@ export const quotaOf = ({
 const MIGRATES =
     "[moves the members to new volumes](docs/operations.md#change-the-storage-class), after a confirmation";
 
-/** A duration, a number of revisions, or off. */
 const compaction = orOff(rewritten((given) => duration(given) ?? given.toLowerCase().replace(/ +/g, " ")));
 
 const REPLACEMENT_DELAY = period("1m", "7d", "15m");

@@ -17,7 +17,6 @@ const fixedInterval = (schedule: string): number => Math.floor(millisecondsIn(EV
 
 const isWildcard = (span: string): boolean => span === "*" || span === "?";
 
-/** Describes what `isCronSchedule` accepts. */
 export const CRON_SCHEDULE =
     "a cron schedule of five fields (minute, hour, day of month, month, day of week) such as 0 * * * *, or @hourly, @daily, @weekly or @monthly";
 

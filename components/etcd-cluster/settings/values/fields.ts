@@ -22,7 +22,6 @@ export const oneOf = (choices: Record<string, string>): Field => ({
     allowed: Object.values(choices).join(", "),
 });
 
-/** A field that has fields of its own. */
 export const nested = (allowed: string, fields: Fields): Field => ({
     check: isRecord,
     spelling: fieldsOf(fields),

@@ -24,7 +24,6 @@ export function formatProblem({ key, value, allowed, fix }: Problem): string {
     return invisible ? `${line}${fix ? "" : "."} The ${inName ? "name" : "value"} contains ${invisible}.` : line;
 }
 
-/** Longer values are truncated in the error. */
 const MAX_VALUE_LENGTH = 120;
 
 /** Formats any value on one line, with control and invisible characters escaped. */

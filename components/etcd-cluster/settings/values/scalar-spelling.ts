@@ -30,7 +30,6 @@ export const boolean = rewritten((given) => (TRUE.test(given) ? true : FALSE.tes
 
 const meansOff = (given: string): boolean => FALSE.test(given) || /^none$/i.test(given);
 
-/** Drops case and separators. */
 export const folded = (name: string): string => name.toLowerCase().replace(/[-_.: ]/g, "");
 
 /** One of the choices. A false value selects the choice that turns the feature off. */

@@ -56,7 +56,6 @@ export function frozenInputs(
     ) as Recorded;
 }
 
-/** One message for each immutable input that changed. */
 export function refusals(change: Change): string[] {
     const permitted = GUARDS.flatMap((guard) => guard.permits?.(change) ?? []);
     return IMMUTABLE.flatMap(([key, { refusal, secret }]) => {

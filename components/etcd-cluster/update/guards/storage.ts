@@ -37,7 +37,6 @@ function changesOf(before: Recorded, after: Recorded, succeeded: boolean): strin
         .map(([key]) => `${key} changes from ${shown(before[key])} to ${shown(after[key])}`);
 }
 
-/** One message if the change is refused, otherwise none. */
 function storageRefusals(change: Change): string[] {
     const { before, after, succeeded } = change;
     if (after.confirmStorageMigration !== undefined) {
@@ -64,13 +63,11 @@ function storageRefusals(change: Change): string[] {
           ];
 }
 
-/** Says what a newly confirmed migration does. */
 const storageWarning = (before: Recorded, after: Recorded): string | undefined =>
     after.confirmStorageMigration === undefined || after.confirmStorageMigration === before.confirmStorageMigration
         ? undefined
         : `the members move to volumes of ${String(after.confirmStorageMigration)}: ${PLAN}.`;
 
-/** False if the sizes are equal or one of them is missing. */
 function isResized({ before, after }: Change): boolean {
     const [from, to] = [before, after].map(({ storageSize }) => parseQuantity(String(storageSize)));
     return from !== undefined && to !== undefined && from !== to;

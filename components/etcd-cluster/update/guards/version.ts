@@ -25,7 +25,6 @@ export interface Versions {
 /** The first version that can convert its data to the format of the previous minor version. */
 const DOWNGRADES_FROM = "3.6.0";
 
-/** One message if the desired version is refused, otherwise none. */
 export function versionRefusals(versions: Versions): string[] {
     const { running, attempted, desired, allowDowngrade, allowedDowngrade, knownDowngrade } = versions;
     const from = minorIndex(running ?? attempted);

@@ -58,7 +58,6 @@ export async function refuseSecondOwner(
     }
 }
 
-/** The stack and the project of a URN. */
 const stackOf = (urn: string): string => urn.split("::", 2).join("::");
 
 function remedy(owner: string | undefined, urn: string): string[] {

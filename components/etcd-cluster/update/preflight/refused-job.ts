@@ -19,7 +19,6 @@ const SIDECAR_POLLS = 5;
 /** A process that uses the Automation API outlives the update, and must not poll a deleted Job forever. */
 const MAX_FAILED_READS = 6;
 
-/** Whether Kubernetes has not created a pod for the Job yet. */
 export const hasNoPod = ({ status = {} }: V1Job): boolean =>
     !status.active && !status.succeeded && !status.failed && !(status.conditions ?? []).length;
 
