@@ -12,7 +12,7 @@ import {
     type EtcdBackup,
     type EtcdBackupKeep,
 } from "../types/backup";
-import { isImage, isInteger, isObjectName, isOneOf, isRecord, type Check } from "../values/checks";
+import { isImage, isInteger, isObjectName, isRecord, type Check } from "../values/checks";
 import { CRON_SCHEDULE, isCronSchedule } from "../values/cron";
 import { period } from "../values/durations";
 import { fieldConflicts, fieldProblems, nested, oneOf, type Fields } from "../values/fields";
@@ -21,7 +21,7 @@ import { parseQuantity } from "../values/quantity";
 import { fieldsOf } from "../values/respell";
 import { address, size } from "../values/scalar-spelling";
 import { schedule } from "../values/schedule-spelling";
-import { ANNOTATIONS, objectSetting } from "../values/setting";
+import { ANNOTATIONS, choiceOf, objectSetting } from "../values/setting";
 import { AZURE, GCS, isServerUrl, S3, s3Conflicts } from "./backup-store";
 import { DEFAULT_IMAGES } from "./default-images";
 import { isTimeZone, timeZone, zoneMeantBy } from "./time-zone";
@@ -110,7 +110,7 @@ const FIELDS: Fields<EtcdBackup> = {
     check: oneOf(EtcdBackupCheck),
     ephemeralStorage: { check: isRequest, spelling: size, allowed: "a size such as 5Gi, or 0 to request none" },
     keep: nested("an object with last, hourly, daily or weekly", KEEP_FIELDS),
-    beforeChange: { check: isOneOf(Object.values(EtcdBackupBeforeChange)), allowed: "require, try or off" },
+    beforeChange: choiceOf(EtcdBackupBeforeChange),
 };
 
 export const BACKUP_SETTING = objectSetting(

@@ -2,12 +2,12 @@
 import { isUnresolved } from "../../util/unresolved";
 import type { EtcdClusterArgs } from "../types";
 import { EtcdClientLogin, EtcdRights, type EtcdClient, type EtcdClientAccess } from "../types/clients";
-import { areDistinct, isDnsLabel, isInteger, isListOf, isOneOf, isRecord, isText } from "../values/checks";
+import { areDistinct, isDnsLabel, isInteger, isListOf, isRecord, isText } from "../values/checks";
 import { fieldProblems, type Fields } from "../values/fields";
 import type { Problem } from "../values/problem";
 import { fieldsOf, mapOf } from "../values/respell";
 import { exactText } from "../values/scalar-spelling";
-import { BOOLEAN, objectSetting, type PlainArgs } from "../values/setting";
+import { BOOLEAN, choiceOf, objectSetting, type PlainArgs } from "../values/setting";
 
 /**
  * A permission on one key, or on the range from `key` up to but excluding `end`. As in etcd, a zero byte in both means all keys.
@@ -92,7 +92,7 @@ const GRANT: Fields<EtcdClientAccess> = {
     prefix: { check: isText(/^[!-~]*$/, 512), onlySpelling: exactText, allowed: `${KEY}, or empty for all keys` },
     key: { check: isKey, onlySpelling: exactText, allowed: KEY },
     rangeEnd: { check: isKey, onlySpelling: exactText, allowed: KEY },
-    rights: { check: isOneOf(Object.values(EtcdRights)), allowed: "read, write or readwrite" },
+    rights: choiceOf(EtcdRights),
 };
 
 const FIELDS: Fields<EtcdClient> = {
@@ -102,7 +102,7 @@ const FIELDS: Fields<EtcdClient> = {
         allowed: `a list of up to ${MAX_GRANTS} prefixes or keys`,
     },
     admin: BOOLEAN,
-    login: { check: isOneOf(Object.values(EtcdClientLogin)), allowed: "password, certificate or gateway" },
+    login: choiceOf(EtcdClientLogin),
     namespace: { check: isDnsLabel, allowed: "the name of a namespace" },
     generations: { check: isGenerations, allowed: "a list of one or two different integers from 1 to 999999" },
 };

@@ -1,12 +1,12 @@
 import { ordinalsOf } from "../../names";
 import type { Plain } from "../../util/unresolved";
 import { ClientServiceType, type EtcdMemberServices } from "../types/network";
-import { isHost, isOneOf } from "../values/checks";
+import { isHost } from "../values/checks";
 import { fieldProblems, type Fields } from "../values/fields";
 import type { Problem } from "../values/problem";
 import { fieldsOf } from "../values/respell";
 import { hostName } from "../values/scalar-spelling";
-import { ANNOTATIONS, objectSetting } from "../values/setting";
+import { ANNOTATIONS, choiceOf, objectSetting } from "../values/setting";
 
 const ORDINAL = "%d";
 
@@ -19,11 +19,7 @@ export function hostsOfMembers(services: Plain<EtcdMemberServices> | undefined):
 }
 
 const FIELDS: Fields<EtcdMemberServices> = {
-    type: {
-        check: isOneOf(Object.values(ClientServiceType)),
-        allowed: "ClusterIP, NodePort or LoadBalancer",
-        required: true,
-    },
+    type: { ...choiceOf(ClientServiceType), required: true },
     host: {
         check: (value) => typeof value === "string" && isHost(withOrdinal(value, 0)),
         spelling: hostName,

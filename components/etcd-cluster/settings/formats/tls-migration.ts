@@ -3,11 +3,11 @@ import { isInteger, isObjectName, isOneOf } from "../values/checks";
 import { fieldConflicts, fieldProblems, type Fields } from "../values/fields";
 import type { Problem } from "../values/problem";
 import { fieldsOf } from "../values/respell";
-import { objectSetting } from "../values/setting";
+import { choiceOf, objectSetting } from "../values/setting";
 import { parseIssuer } from "./tls-issuer";
 
 const FIELDS: Fields<EtcdTlsMigration> = {
-    stage: { check: isOneOf(Object.values(EtcdTlsStage)), allowed: "prepare or switch", required: true },
+    stage: { ...choiceOf(EtcdTlsStage), required: true },
     from: {
         check: isOneOf(Object.values(EtcdTls)),
         allowed: "the previous value of tls: off, generated, secret or cert-manager",

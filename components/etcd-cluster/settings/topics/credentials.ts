@@ -1,9 +1,9 @@
 /** Authentication, the root password, login tokens and the cluster token. */
 import { PASSWORD_KEY } from "../../names";
 import { EtcdAuthTokenType } from "../types/credentials";
-import { isInteger, isObjectName, isOneOf, isText, secondsIn } from "../values/checks";
+import { isInteger, isObjectName, isText, secondsIn } from "../values/checks";
 import { duration } from "../values/durations";
-import { BOOLEAN, REFUSED, RESTARTS, type Settings } from "../values/setting";
+import { BOOLEAN, choiceOf, REFUSED, RESTARTS, type Settings } from "../values/setting";
 
 /** 72 characters is etcd's limit. An existing password may be longer, because older versions ignored the excess. */
 const PASSWORDS = "8 to 72 printable ASCII characters";
@@ -28,10 +28,8 @@ export const CREDENTIALS = {
         change: RESTARTS,
     },
     authTokenType: {
-        kind: "text",
+        ...choiceOf(EtcdAuthTokenType),
         type: "EtcdAuthTokenType",
-        check: isOneOf(Object.values(EtcdAuthTokenType)),
-        allowed: "simple or jwt",
         defaultText: "`simple`, or `jwt` with `joinExisting`; a stack that is older than this setting keeps `jwt`",
         description: "The kind of login token: `simple` or `jwt`",
         details: "Clients that log in with a certificate use none. Tokens can be guessed while it changes",

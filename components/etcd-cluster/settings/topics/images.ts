@@ -5,9 +5,9 @@ import { derive } from "../../util/unresolved";
 import { DEFAULT_IMAGES, ETCD_REPOSITORY } from "../formats/default-images";
 import { isSupportedVersion, SUPPORTED_VERSIONS, SUPPORTED_VERSIONS_SHORT, versionOfImage } from "../formats/versions";
 import type { EtcdClusterArgs } from "../types";
-import { isImage, isOneOf, type Check } from "../values/checks";
+import { isImage, type Check } from "../values/checks";
 import { address, lowerCase } from "../values/scalar-spelling";
-import { BOOLEAN, RESTARTS, type Settings } from "../values/setting";
+import { BOOLEAN, choiceOf, RESTARTS, type Settings } from "../values/setting";
 
 const { version: VERSION, kubectl: KUBECTL } = DEFAULT_IMAGES;
 const TOOLBOX = "docker.io/library/busybox:1.37.0-musl";
@@ -95,9 +95,7 @@ export const IMAGES = {
         change: RESTARTS,
     },
     imagePullPolicy: {
-        kind: "text",
-        check: isOneOf(["Always", "IfNotPresent", "Never"]),
-        allowed: "Always, IfNotPresent or Never",
+        ...choiceOf(["Always", "IfNotPresent", "Never"]),
         default: "IfNotPresent",
         description: "`Always`, `IfNotPresent` or `Never`, for all images",
         change: RESTARTS,

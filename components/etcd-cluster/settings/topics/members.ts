@@ -4,9 +4,9 @@ import { derive } from "../../util/unresolved";
 import { formatMi, memoryForTinyKeys } from "../formats/database-quota";
 import { resourcesSetting, withDefaultResources, type Resources } from "../formats/resources";
 import { EtcdAffinity } from "../types/pods";
-import { isDnsLabel, isInteger, isOneOf, isServiceName, isText } from "../values/checks";
+import { isDnsLabel, isInteger, isServiceName, isText } from "../values/checks";
 import { canonicalSize } from "../values/quantity";
-import { REFUSED, RESTARTS, type Settings } from "../values/setting";
+import { choiceOf, REFUSED, RESTARTS, type Settings } from "../values/setting";
 import { quotaOf } from "./storage";
 
 const REPLICAS = 3;
@@ -87,10 +87,8 @@ export const MEMBERS = {
         change: RESTARTS,
     },
     affinity: {
-        kind: "text",
+        ...choiceOf(EtcdAffinity),
         type: "EtcdAffinity",
-        check: isOneOf(Object.values(EtcdAffinity)),
-        allowed: "soft, hard or none",
         default: EtcdAffinity.Soft,
         description: "Spread members across nodes: `soft` (preferred), `hard` (one member per node) or `none`",
         details: "With `hard`, the preview says how many nodes are needed, but does not check that they exist",

@@ -2,9 +2,9 @@ import { isIP } from "net";
 
 import { MEMBER_SERVICES } from "../formats/member-services";
 import { ClientServiceType, Egress } from "../types/network";
-import { isDnsLabel, isDomain, isHost, isInteger, isLabelName, isListOf, isOneOf, type Check } from "../values/checks";
+import { isDnsLabel, isDomain, isHost, isInteger, isLabelName, isListOf, type Check } from "../values/checks";
 import { hostName } from "../values/scalar-spelling";
-import { ANNOTATIONS, BOOLEAN, IN_PLACE, RESTARTS, type Settings } from "../values/setting";
+import { ANNOTATIONS, BOOLEAN, choiceOf, IN_PLACE, RESTARTS, type Settings } from "../values/setting";
 
 const isCidr: Check = (value) => {
     const [, address = "", bits] = (typeof value === "string" && /^([0-9a-fA-F.:]+)\/(\d{1,3})$/.exec(value)) || [];
@@ -16,10 +16,8 @@ const CIDR_EXAMPLES = [["192.0.2.0/24"], ["198.51.100.0/24", "2001:db8::/32"]];
 
 export const NETWORK = {
     clientServiceType: {
-        kind: "text",
+        ...choiceOf(ClientServiceType),
         type: "ClientServiceType",
-        check: isOneOf(Object.values(ClientServiceType)),
-        allowed: "ClusterIP, NodePort or LoadBalancer",
         default: ClientServiceType.ClusterIP,
         description: "Type of the client Service: `ClusterIP`, `NodePort` or `LoadBalancer`",
         change: IN_PLACE,
@@ -119,11 +117,9 @@ export const NETWORK = {
         change: IN_PLACE,
     },
     egress: {
-        kind: "text",
+        ...choiceOf(Egress),
         type: "Egress",
         plain: "decides whether the egress policy is created",
-        check: isOneOf(Object.values(Egress)),
-        allowed: "open or restricted",
         default: Egress.Open,
         description:
             "Outgoing connections: `open`, or `restricted` to [DNS, the members and the API server](docs/production.md#default-deny-namespaces)",

@@ -11,9 +11,18 @@ import {
 import { podSpec } from "../formats/pod-spelling";
 import { resourcesSetting } from "../formats/resources";
 import { EtcdAffinity, EtcdPodSecurity } from "../types/pods";
-import { areDistinct, isListOf, isObjectName, isOneOf } from "../values/checks";
+import { areDistinct, isListOf, isObjectName } from "../values/checks";
 import { fieldsOf } from "../values/respell";
-import { ANNOTATIONS, BOOLEAN, LABELS, NO_RESTART, RESTARTS, type Key, type Settings } from "../values/setting";
+import {
+    ANNOTATIONS,
+    BOOLEAN,
+    choiceOf,
+    LABELS,
+    NO_RESTART,
+    RESTARTS,
+    type Key,
+    type Settings,
+} from "../values/setting";
 
 const POOL = { matchExpressions: [{ key: "pool", operator: "Exists" }] };
 const IN_POOL = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [POOL] } } };
@@ -77,10 +86,8 @@ export const PODS = {
         change: RESTARTS,
     },
     topologySpread: {
-        kind: "text",
+        ...choiceOf(EtcdAffinity),
         type: "EtcdAffinity",
-        check: isOneOf(Object.values(EtcdAffinity)),
-        allowed: "soft, hard or none",
         default: EtcdAffinity.Soft,
         description:
             "Spread members across zones: `soft` (preferred), `hard` (a pod stays Pending rather than skew the spread) or `none`",
@@ -148,11 +155,9 @@ export const PODS = {
         change: RESTARTS,
     },
     podSecurity: {
-        kind: "text",
+        ...choiceOf(EtcdPodSecurity),
         type: "EtcdPodSecurity",
         plain: "decides whether the Job that prepares backup.volume is created",
-        check: isOneOf(Object.values(EtcdPodSecurity)),
-        allowed: "fixed or platform",
         default: EtcdPodSecurity.Fixed,
         description:
             "User and group of the pods: `fixed` (65532), or `platform` to let a platform such as OpenShift assign them",

@@ -3,10 +3,10 @@ import { derive } from "../../util/unresolved";
 import { parseIssuer } from "../formats/tls-issuer";
 import { TLS_MIGRATION } from "../formats/tls-migration";
 import { EtcdTls } from "../types/tls";
-import { areDistinct, isHost, isInteger, isListOf, isOneOf, isText, type Check } from "../values/checks";
+import { areDistinct, isHost, isInteger, isListOf, isText, type Check } from "../values/checks";
 import { period } from "../values/durations";
 import { choice, hostName, rewritten } from "../values/scalar-spelling";
-import { BOOLEAN, NO_RESTART, RESTARTS, type Settings } from "../values/setting";
+import { BOOLEAN, choiceOf, NO_RESTART, RESTARTS, type Settings } from "../values/setting";
 
 /** The CA list of a cluster whose CA was never rotated. */
 export const FIRST_CA = [1];
@@ -26,11 +26,9 @@ const MIGRATES = "needs `tlsMigration`";
 
 export const TLS = {
     tls: {
-        kind: "text",
+        ...choiceOf(EtcdTls),
         type: "EtcdTls",
         plain: "decides which certificates are created",
-        check: isOneOf(Object.values(EtcdTls)),
-        allowed: "off, generated, secret or cert-manager",
         default: EtcdTls.Generated,
         description:
             "Source of the certificates: `generated` (a private CA, renewed by `pulumi up`), `secret` (from `tlsSecret`), `cert-manager`, or `off` for plain HTTP",

@@ -1,7 +1,7 @@
 /** The declaration of a setting, and the parts that many declarations share. */
 import type { Plain } from "../../util/unresolved";
 import type { EtcdClusterArgs } from "../types";
-import { isAnnotations, isBoolean, isLabels, isRecord, type Check } from "./checks";
+import { isAnnotations, isBoolean, isLabels, isOneOf, isRecord, type Check } from "./checks";
 import { annotations, labels } from "./map-spelling";
 import type { Problem } from "./problem";
 import type { Rule } from "./respell";
@@ -92,6 +92,13 @@ export type Settings = { [K in Key]-?: Setting<K> };
 export type AnySetting = Settings[Key];
 
 export const BOOLEAN = { kind: "boolean", check: isBoolean, allowed: "true or false" } as const;
+
+/** A text that is one of `choices`. */
+export function choiceOf(choices: Record<string, string> | string[]) {
+    const values: string[] = Object.values(choices);
+    const allowed = `${values.slice(0, -1).join(", ")} or ${values.at(-1)!}`;
+    return { kind: "text", check: isOneOf(values), allowed } as const;
+}
 
 export const STRING_MAP = "Record<string, pulumi.Input<string>>";
 
