@@ -1,14 +1,11 @@
 /** Packs archiver/ into one file, and ships it like the scripts: in an immutable ConfigMap that is named after its content. */
-import * as k8s from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
+import type * as k8s from "@pulumi/kubernetes";
 import type * as esbuild from "esbuild";
 import { createRequire } from "module";
 import * as path from "path";
 
-import { scriptsName } from "../../names";
 import type { Options } from "../../settings/options";
-import type { Context } from "../shared/context";
-import { hashOf, scriptsConfigMap, scriptsVolume, type Scripts } from "../shared/scripts";
+import { scriptsVolume, type Scripts } from "../shared/scripts";
 
 export const PROGRAM_MOUNT = { name: "archiver", mountPath: "/archiver", readOnly: true };
 
@@ -32,12 +29,6 @@ export function bundle(): Scripts {
         }).outputFiles[0]!.text,
     };
     return files;
-}
-
-export function registerProgram({ name, options, parent }: Context): pulumi.Resource {
-    return new k8s.core.v1.ConfigMap(scriptsName(name, hashOf(bundle())), scriptsConfigMap(options, bundle()), {
-        parent,
-    });
 }
 
 export const programVolume = (options: Options): k8s.types.input.core.v1.Volume => ({

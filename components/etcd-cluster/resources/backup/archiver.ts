@@ -2,17 +2,17 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import { ARCHIVER_CONTAINER, archiverLabelsOf, labelsOf, METRICS_PORT, namesOf } from "../../names";
-import { input, isSet, type Options } from "../../settings/options";
+import { ARCHIVER_CONTAINER, archiverLabelsOf, METRICS_PORT, namesOf } from "../../names";
+import { isSet, type Options } from "../../settings/options";
 import { millisecondsIn } from "../../settings/values/durations";
-import { scriptEnvironment } from "../pods/pod";
+import { awayFromMembers, scriptEnvironment } from "../pods/pod";
 import { variables } from "../pods/variables";
 import { TOKEN_MOUNT, tokenVolume } from "../pods/volumes";
 import type { Context, Stage } from "../shared/context";
 import { FORCED, metadata, NOT_AWAITED } from "../shared/metadata";
-import { ingressRule, namespacePeers } from "../shared/network-policy";
 import { programVolume } from "./archiver-bundle";
 import { courier, programContainer, programTools } from "./archiver-containers";
+import { metricsPolicy } from "./policies";
 import { backupAccount, RESTORING_KEYS, storePod, withBackup, withWorkSpace, type RestoringOptions } from "./store-pod";
 
 /** The space that the archiver needs beyond a backup's: the verified copy, and the segments that wait during an outage of the store. */
@@ -32,7 +32,8 @@ export function registerArchiver(
     dependsOn: Stage,
 ): pulumi.Resource {
     if (isSet(options, "monitoringNamespace")) {
-        new k8s.networking.v1.NetworkPolicy(`${name}-archiver`, archiverPolicy(options), { parent });
+        const policy = metricsPolicy(options, namesOf(options.name).archiver, archiverLabelsOf(options.name));
+        new k8s.networking.v1.NetworkPolicy(`${name}-archiver`, policy, { parent });
     }
     return new k8s.apps.v1.Deployment(`${name}-archiver`, archiver(options, token), { parent, dependsOn });
 }
@@ -74,7 +75,8 @@ function archiverPod(options: RestoringOptions, token: pulumi.Input<string>): k8
         // Only the courier gets a token, to record each base like any backup.
         automountServiceAccountToken: false,
         restartPolicy: "Always",
-        affinity: awayFromMembers(name),
+        // A verification takes a whole CPU, and a node that is lost should not take both a member and the buffered writes.
+        affinity: awayFromMembers(name, "soft"),
         initContainers: programTools(options),
         containers: [
             {
@@ -92,22 +94,4 @@ function archiverPod(options: RestoringOptions, token: pulumi.Input<string>): k8
         spec: k8s.types.input.core.v1.PodSpec;
     };
     return { metadata: { ...own, annotations: { ...WITHOUT_IDENTITY, ...own.annotations } }, spec };
-}
-
-/** A verification takes a whole CPU, and a node that is lost should not take both a member and the buffered writes. */
-function awayFromMembers(name: string): k8s.types.input.core.v1.Affinity {
-    const podAffinityTerm = { labelSelector: { matchLabels: labelsOf(name) }, topologyKey: "kubernetes.io/hostname" };
-    return { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] } };
-}
-
-/** Admits only the monitoring namespace. */
-function archiverPolicy(options: Options): k8s.networking.v1.NetworkPolicyArgs {
-    return {
-        metadata: metadata(options, namesOf(options.name).archiver),
-        spec: {
-            podSelector: { matchLabels: archiverLabelsOf(options.name) },
-            policyTypes: ["Ingress"],
-            ingress: [ingressRule(namespacePeers([input(options, "monitoringNamespace")!]), METRICS_PORT)],
-        },
-    };
 }

@@ -2,20 +2,21 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { backupMetricsLabelsOf, namesOf } from "../../names";
 import { requestedBackup, requestedPoint } from "../../settings/formats/recovery-points";
 import { isSet, type Options } from "../../settings/options";
 import { allOf, type After, type Context, type Stage } from "../shared/context";
 import { WRITTEN_BY_PODS } from "../shared/metadata";
 import { registerAccess } from "../shared/rbac";
-import { registerScripts } from "../shared/scripts";
+import { registerFiles, registerScripts } from "../shared/scripts";
 import { registerArchiver } from "./archiver";
-import { registerProgram } from "./archiver-bundle";
+import { bundle } from "./archiver-bundle";
 import { storeCheckJob } from "./check";
 import { backupCronJob } from "./cron-job";
 import { backupGate, beforeChangeJob } from "./gate";
-import { identityPolicy } from "./identity-policy";
 import { backupListJob } from "./list";
-import { backupMetrics, backupMetricsPolicy } from "./metrics";
+import { backupMetrics } from "./metrics";
+import { identityPolicy, metricsPolicy } from "./policies";
 import { backupAccess, restoreAccess } from "./rbac";
 import { restoreJob, safetyBackupJob } from "./restore";
 import { backupResults } from "./results";
@@ -59,7 +60,7 @@ export function registerBackups(
         new k8s.core.v1.ConfigMap(`${name}-backup`, backupResults(options), { parent, ...WRITTEN_BY_PODS }),
     ];
     if (options.layout.backup.isContinuous || requestedPoint(options.recoverSnapshot) !== undefined) {
-        backupPrepared.push(registerProgram(context));
+        backupPrepared.push(registerFiles(context, bundle()));
     }
     const identity = identityPolicy(options);
     if (identity) {
@@ -74,7 +75,8 @@ export function registerBackups(
     const { storeChecked, moved } = registerStoreUsers(context, token, dependsOn, later);
     new k8s.apps.v1.Deployment(`${name}-backup-metrics`, backupMetrics(options, token), { parent, dependsOn });
     if (isSet(options, "monitoringNamespace")) {
-        new k8s.networking.v1.NetworkPolicy(`${name}-backup-metrics`, backupMetricsPolicy(options), { parent });
+        const policy = metricsPolicy(options, namesOf(options.name).backupMetrics, backupMetricsLabelsOf(options.name));
+        new k8s.networking.v1.NetworkPolicy(`${name}-backup-metrics`, policy, { parent });
     }
     if (options.layout.backup.beforeChange === "off") {
         return { backupPrepared, storeChecked, backedUp: moved };

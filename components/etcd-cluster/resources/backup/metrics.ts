@@ -7,14 +7,13 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { backupMetricsLabelsOf, METRICS_PORT, namesOf } from "../../names";
 import { hasIdentity } from "../../settings/formats/backup";
-import { input, type Options } from "../../settings/options";
+import type { Options } from "../../settings/options";
 import { longestInterval } from "../../settings/values/cron";
 import { JOB_KEYS, scriptContainer } from "../pods/job-pod";
 import { initContainers, podSecurity, scriptEnvironment } from "../pods/pod";
 import { jobTemplate } from "../pods/templates";
 import { podVolumes, scriptMounts } from "../pods/volumes";
 import { FORCED, metadata, NOT_AWAITED } from "../shared/metadata";
-import { ingressRule, namespacePeers } from "../shared/network-policy";
 import { scriptsFor } from "../shared/scripts";
 import { withBackup, type StoreOptions } from "./store-pod";
 
@@ -68,16 +67,4 @@ function metricsPod(options: StoreOptions, token: pulumi.Input<string>): k8s.typ
             ],
         },
     });
-}
-
-/** Admits only the monitoring namespace to the metrics pod. */
-export function backupMetricsPolicy(options: Options): k8s.networking.v1.NetworkPolicyArgs {
-    return {
-        metadata: metadata(options, namesOf(options.name).backupMetrics),
-        spec: {
-            podSelector: { matchLabels: backupMetricsLabelsOf(options.name) },
-            policyTypes: ["Ingress"],
-            ingress: [ingressRule(namespacePeers([input(options, "monitoringNamespace")!]), METRICS_PORT)],
-        },
-    };
 }

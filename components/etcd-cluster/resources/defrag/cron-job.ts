@@ -10,7 +10,7 @@ import { withDefaultResources } from "../../settings/formats/resources";
 import { resolved, type Options } from "../../settings/options";
 import { parseQuantity } from "../../settings/values/quantity";
 import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
-import { cronJob } from "../pods/jobs";
+import { maintenanceCronJob } from "../pods/jobs";
 import { jobEnvironment, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
 import { rootLoginMounts } from "../pods/volumes";
 
@@ -34,17 +34,8 @@ export function defragmentationCronJob(options: Options, token: pulumi.Input<str
         });
         return jobPod(plain, "defragmentation", { serviceAccountName: name, containers: [container] });
     });
-    const schedule = {
-        schedule: options.defragmentation,
-        timeZone: "Etc/UTC",
-        // A Job whose node has died never finishes. With Forbid it would block all later runs.
-        concurrencyPolicy: "Replace",
-        successfulJobsHistoryLimit: 1,
-        failedJobsHistoryLimit: 1,
-    };
-    // The next scheduled run is the retry.
-    return cronJob(options, "defragmentation", name, schedule, {
-        backoffLimit: 0,
+    const schedule = { schedule: options.defragmentation, timeZone: "Etc/UTC" };
+    return maintenanceCronJob(options, "defragmentation", schedule, {
         activeDeadlineSeconds: DEADLINE_SECONDS,
         template,
     });

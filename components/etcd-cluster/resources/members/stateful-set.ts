@@ -8,7 +8,7 @@ import { GRACE_SECONDS } from "../../settings/checks/pod-reserved-names";
 import { resolved, type Options, type OptionsIn } from "../../settings/options";
 import type { EtcdAuthTokenType } from "../../settings/types/credentials";
 import { ownershipContainers } from "../adoption/ownership";
-import { initContainers, podSecurity } from "../pods/pod";
+import { awayFromMembers, initContainers, podSecurity } from "../pods/pod";
 import { MEMBER_POD_KEYS, memberTemplate } from "../pods/templates";
 import { etcdMounts, podVolumes } from "../pods/volumes";
 import { FORCED, metadata } from "../shared/metadata";
@@ -66,7 +66,7 @@ export function podTemplate(
     ca?: pulumi.Output<string>,
     tokenType?: pulumi.Input<EtcdAuthTokenType>,
 ): k8s.types.input.core.v1.PodTemplateSpec {
-    const affinity = affinityOf(options);
+    const affinity = awayFromMembers(options.name, options.affinity);
     // etcd rereads its certificate at every handshake, but reads the CAs only at startup, so new CAs need a restart.
     const caAnnotation = ca && { "etcd-cluster/ca": ca.apply((pem) => createHash("sha256").update(pem).digest("hex")) };
     const restartAnnotation = options.restartTrigger !== undefined && {
@@ -86,21 +86,4 @@ export function podTemplate(
             volumes: podVolumes(options, scripts, etcdMounts(options)),
         },
     });
-}
-
-/** Spreads the members over nodes, as strictly as `affinity` asks. */
-function affinityOf(options: Options<"affinity">): k8s.types.input.core.v1.Affinity | undefined {
-    const term = { labelSelector: { matchLabels: labelsOf(options.name) }, topologyKey: "kubernetes.io/hostname" };
-    switch (options.affinity) {
-        case "soft":
-            return {
-                podAntiAffinity: {
-                    preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: term }],
-                },
-            };
-        case "hard":
-            return { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
-        case "none":
-            return undefined;
-    }
 }

@@ -2,6 +2,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { namesOf } from "../../names";
 import type { Options } from "../../settings/options";
 import { FORCED, metadata, NOT_AWAITED, type Metadata } from "../shared/metadata";
 import { JOB_ROLES, type JobRole } from "./job-pod";
@@ -91,4 +92,16 @@ export function cronJob(
         metadata: { ...own, annotations: FORCED },
         spec: { startingDeadlineSeconds: STARTING_DEADLINE_SECONDS, ...schedule, jobTemplate },
     };
+}
+
+/** A CronJob that is not retried, because the next scheduled run does the same work. */
+export function maintenanceCronJob(
+    options: Options,
+    role: "defragmentation" | "replacement",
+    schedule: { schedule: string; timeZone?: string },
+    job: k8s.types.input.batch.v1.JobSpec,
+): k8s.batch.v1.CronJobArgs {
+    // A Job whose node has died never finishes. With Forbid it would block all later runs.
+    const runs = { concurrencyPolicy: "Replace", successfulJobsHistoryLimit: 1, failedJobsHistoryLimit: 1 };
+    return cronJob(options, role, namesOf(options.name)[role], { ...schedule, ...runs }, { backoffLimit: 0, ...job });
 }

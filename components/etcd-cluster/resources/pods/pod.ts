@@ -2,10 +2,11 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { namesOf, PASSWORD_KEY } from "../../names";
+import { labelsOf, namesOf, PASSWORD_KEY } from "../../names";
 import { withDefaultResources } from "../../settings/formats/resources";
 import type { Options, OptionsIn } from "../../settings/options";
 import { schemeOf } from "../../settings/options/tls-sources";
+import type { EtcdAffinity } from "../../settings/types/pods";
 import { variables, type Variables } from "./variables";
 import { OTHER_TLS_DIR, TLS_DIR } from "./volumes";
 
@@ -127,4 +128,21 @@ export function jobEnvironment(): Variables {
         fromField("JOB_NAME", "metadata.labels['job-name']"),
         fromField("JOB_UID", "metadata.labels['controller-uid']"),
     ];
+}
+
+/** Keeps a pod off the nodes that run a member. */
+export function awayFromMembers(name: string, strictness: EtcdAffinity): k8s.types.input.core.v1.Affinity | undefined {
+    const term = { labelSelector: { matchLabels: labelsOf(name) }, topologyKey: "kubernetes.io/hostname" };
+    switch (strictness) {
+        case "soft":
+            return {
+                podAntiAffinity: {
+                    preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: term }],
+                },
+            };
+        case "hard":
+            return { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
+        case "none":
+            return undefined;
+    }
 }

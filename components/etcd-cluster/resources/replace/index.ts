@@ -7,7 +7,7 @@ import { withDefaultResources } from "../../settings/formats/resources";
 import { resolved, type Options } from "../../settings/options";
 import { millisecondsIn } from "../../settings/values/durations";
 import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
-import { cronJob } from "../pods/jobs";
+import { maintenanceCronJob } from "../pods/jobs";
 import { jobEnvironment, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
 import { rootLoginMounts } from "../pods/volumes";
 import { allOf, type After, type Context } from "../shared/context";
@@ -48,12 +48,6 @@ function replacementCronJob(options: Options, token: pulumi.Input<string>): k8s.
     });
     // The delay begins with the first run after the loss. A run must last longer than the minute in which a dead holder's lock expires.
     const minutes = Math.min(5, Math.max(2, Math.floor(seconds / 300)));
-    const schedule = {
-        schedule: `*/${minutes} * * * *`,
-        // A Job whose own node has died never finishes. With Forbid it would block all later runs.
-        concurrencyPolicy: "Replace",
-        successfulJobsHistoryLimit: 1,
-        failedJobsHistoryLimit: 1,
-    };
-    return cronJob(options, "replacement", name, schedule, { backoffLimit: 0, activeDeadlineSeconds: 900, template });
+    const schedule = { schedule: `*/${minutes} * * * *` };
+    return maintenanceCronJob(options, "replacement", schedule, { activeDeadlineSeconds: 900, template });
 }

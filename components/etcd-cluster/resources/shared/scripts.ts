@@ -67,12 +67,12 @@ export function scriptsConfigMap(options: Options, scripts: Scripts): k8s.core.v
 }
 
 /** The resource name includes the hash, so the engine deletes the previous ConfigMap last, after the rollout has succeeded. */
-export function registerScripts({ name, options, parent }: Context, workload: Workload): pulumi.Resource {
-    const scripts = scriptsFor(workload);
-    return new k8s.core.v1.ConfigMap(scriptsName(name, hashOf(scripts)), scriptsConfigMap(options, scripts), {
-        parent,
-    });
+export function registerFiles({ name, options, parent }: Context, files: Scripts): pulumi.Resource {
+    return new k8s.core.v1.ConfigMap(scriptsName(name, hashOf(files)), scriptsConfigMap(options, files), { parent });
 }
+
+export const registerScripts = (context: Context, workload: Workload): pulumi.Resource =>
+    registerFiles(context, scriptsFor(workload));
 
 export function scriptsVolume(options: Options, scripts: Scripts): k8s.types.input.core.v1.Volume {
     return {

@@ -1,4 +1,5 @@
 /** The time zones that a CronJob accepts. */
+import { knownToIntl } from "../values/cron";
 import { rewritten } from "../values/scalar-spelling";
 import { closest } from "../values/suggestions";
 import { ZONES_BY_AREA } from "./time-zone-names";
@@ -18,12 +19,4 @@ export function zoneMeantBy(given: string): string | undefined {
     const cityOf = (zone: string): string => zone.split("/").at(-1)!;
     const city = closest(cityOf(given), ZONES.map(cityOf));
     return [knownToIntl(given), ZONES.find((zone) => cityOf(zone) === city)].find(isTimeZone);
-}
-
-function knownToIntl(name: string): string | undefined {
-    try {
-        return new Intl.DateTimeFormat("en", { timeZone: name }).resolvedOptions().timeZone;
-    } catch {
-        return undefined;
-    }
 }

@@ -90,7 +90,7 @@ function extremeInterval(schedule: string, choose: (a: number, b: number) => num
 
 /** The next run after `now`. `@every` counts from the `last` one. Undefined for a schedule or zone that is not understood. */
 export function nextRunOf(schedule: string, timeZone: string, now: Date, last: Date): Date | undefined {
-    if (!isCronSchedule(schedule) || !isKnownZone(timeZone)) {
+    if (!isCronSchedule(schedule) || knownToIntl(timeZone) === undefined) {
         return undefined;
     }
     if (EVERY.test(schedule)) {
@@ -115,11 +115,12 @@ export function nextRunOf(schedule: string, timeZone: string, now: Date, last: D
     return undefined;
 }
 
-function isKnownZone(timeZone: string): boolean {
+/** The canonical name of a time zone. Undefined if Node.js does not know the zone. */
+export function knownToIntl(timeZone: string): string | undefined {
     try {
-        return Boolean(new Intl.DateTimeFormat("en", { timeZone }));
+        return new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone;
     } catch {
-        return false;
+        return undefined;
     }
 }
 

@@ -1,10 +1,10 @@
-/** With `egress: restricted`, lets the backup pods reach the agent on their node that hands out cloud credentials. */
+/** The NetworkPolicies of the backup pods. */
 import type * as k8s from "@pulumi/kubernetes";
 
-import { backupLabelsOf, namesOf } from "../../names";
-import type { Options } from "../../settings/options";
+import { backupLabelsOf, METRICS_PORT, namesOf } from "../../names";
+import { input, type Options } from "../../settings/options";
 import { metadata } from "../shared/metadata";
-import { addressPeers, portsOf } from "../shared/network-policy";
+import { addressPeers, ingressRule, namespacePeers, portsOf } from "../shared/network-policy";
 
 const EKS_POD_IDENTITY = [{ to: addressPeers(["169.254.170.23/32", "fd00:ec2::23/128"]), ports: portsOf("TCP", [80]) }];
 
@@ -14,7 +14,10 @@ const GKE_METADATA_SERVER = [
     { to: addressPeers(["169.254.169.252/32"]), ports: portsOf("TCP", [987, 988]) },
 ];
 
-/** Undefined if no policy is needed. Azure's workload identity uses no agent. */
+/**
+ * With `egress: restricted`, lets the backup pods reach the agent on their node that hands out cloud credentials. Undefined if
+ * no policy is needed. Azure's workload identity uses no agent.
+ */
 export function identityPolicy(options: Options): k8s.networking.v1.NetworkPolicyArgs | undefined {
     const { store, hasIdentity } = options.layout.backup!;
     const egress = store === "gcs" ? GKE_METADATA_SERVER : store === "s3" ? EKS_POD_IDENTITY : undefined;
@@ -24,5 +27,18 @@ export function identityPolicy(options: Options): k8s.networking.v1.NetworkPolic
     return {
         metadata: metadata(options, namesOf(options.name).backupIdentity),
         spec: { podSelector: { matchLabels: backupLabelsOf(options.name) }, policyTypes: ["Egress"], egress },
+    };
+}
+
+/** Admits only the monitoring namespace to the pods with these labels. */
+export function metricsPolicy(
+    options: Options,
+    name: string,
+    matchLabels: Record<string, string>,
+): k8s.networking.v1.NetworkPolicyArgs {
+    const ingress = [ingressRule(namespacePeers([input(options, "monitoringNamespace")!]), METRICS_PORT)];
+    return {
+        metadata: metadata(options, name),
+        spec: { podSelector: { matchLabels }, policyTypes: ["Ingress"], ingress },
     };
 }
