@@ -6,13 +6,10 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import {
-    ALLOWED_FLAG_VERSIONS,
-    flagConflicts,
-    flagProblem,
-} from "../../components/etcd-cluster/settings/formats/flags";
+import { flagConflicts, flagProblem } from "../../components/etcd-cluster/settings/formats/flags";
 import { flagVariables } from "../../components/etcd-cluster/resources/server/flag-variables";
 import { waitFor } from "../support/shell/wait";
+import { ALLOWED_FLAGS } from "../../components/etcd-cluster/settings/formats/flags-allowed";
 
 const [, VERSION] = /etcd Version: (\S+)/.exec(execFileSync("etcd", ["--version"], { encoding: "utf8" }))!;
 const LINE = VERSION!.split(".").slice(0, 2).join(".");
@@ -49,7 +46,7 @@ const VALUES: [end: RegExp, value: string][] = [
  * start.
  */
 function flagsOf(old: boolean): Record<string, string> {
-    const here = ALLOWED_FLAG_VERSIONS.filter(([, lines]) => lines.includes(LINE)).map(([name]) => name);
+    const here = [...ALLOWED_FLAGS].filter(([, { lines }]) => lines.includes(LINE)).map(([name]) => name);
     const isOld = (name: string) => name.startsWith("experimental-");
     const hasNew = here.includes("feature-gates");
     const chosen = here.filter((name) =>
@@ -112,7 +109,7 @@ describe("etcd flags", () => {
         for (const name of named) {
             assert.notEqual(flagProblem(name, "\n", VERSION!), UNKNOWN, name);
         }
-        const free = ALLOWED_FLAG_VERSIONS.filter(([, lines]) => lines.includes(LINE)).map(([name]) => name);
+        const free = [...ALLOWED_FLAGS].filter(([, { lines }]) => lines.includes(LINE)).map(([name]) => name);
         const has = (name: string) => {
             try {
                 execFileSync("etcd", [`--${name}=1`, "--version"], { stdio: ["ignore", "pipe", "pipe"] });
@@ -125,7 +122,7 @@ describe("etcd flags", () => {
             free.filter((name) => !has(name)),
             [],
         );
-        const others = ALLOWED_FLAG_VERSIONS.filter(([, lines]) => !lines.includes(LINE)).map(([name]) => name);
+        const others = [...ALLOWED_FLAGS].filter(([, { lines }]) => !lines.includes(LINE)).map(([name]) => name);
         const left = LINE === "3.4" ? ["enable-pprof"] : [];
         assert.deepEqual(others.filter(has), left);
     });

@@ -11,11 +11,11 @@ import { planMigration } from "../../../cli/migration/plan";
 import { leaves } from "../../../cli/stack/stack";
 import { Refusal } from "../../../cli/support/errors";
 import { formatProblem } from "../../../components/etcd-cluster/settings/values/problem";
-import { ALLOWED_FLAG_VERSIONS } from "../../../components/etcd-cluster/settings/formats/flags";
 import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { argsOfConfig } from "../../../stacks/config";
 import { readValues } from "../../support/chart/values";
 import { sourceOf } from "../../support/unit/chart-source";
+import { ALLOWED_FLAGS } from "../../../components/etcd-cluster/settings/formats/flags-allowed";
 
 const plan = (source: Source, own: OwnSettings = {}) => planMigration(source, own, { stackFlag: " --stack new" });
 const changesOf = (source: Source, own?: OwnSettings) => Object.fromEntries(plan(source, own).changes);
@@ -199,10 +199,7 @@ describe("whatever migrate from derives", () => {
             replicas: fc.constantFrom(1, 1, 2, 3, 3, 3, 5, 7),
             auth: fc.boolean(),
             storage: optional("100Mi", "1Gi", "2Gi", "10G", "1Ti"),
-            flags: fc.dictionary(
-                fc.constantFrom(...ALLOWED_FLAG_VERSIONS.map(([name]) => variableOf(name))),
-                flagValue,
-            ),
+            flags: fc.dictionary(fc.constantFrom(...[...ALLOWED_FLAGS].map(([name]) => variableOf(name))), flagValue),
             others: fc.record({
                 ETCD_QUOTA_BACKEND_BYTES: optional("10000000", "100000000", "4294967296", "8589934592", "68719476736"),
                 ETCD_HEARTBEAT_INTERVAL: optional("100", "500", "3000"),

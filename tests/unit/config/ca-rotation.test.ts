@@ -6,11 +6,9 @@ import * as fc from "fast-check";
 import { caRefusals } from "../../../components/etcd-cluster/update/guards/ca-rotation";
 
 /** All members run the list `before`. */
-const succeeded = (before: number[] | undefined, desired: number[] | undefined) =>
-    caRefusals({ before, desired, succeeded: true });
+const succeeded = (before: number[] | undefined, desired: number[] | undefined) => caRefusals(before, desired, true);
 /** The last `pulumi up`, to the list `before`, failed. */
-const failed = (before: number[] | undefined, desired: number[] | undefined) =>
-    caRefusals({ before, desired, succeeded: false });
+const failed = (before: number[] | undefined, desired: number[] | undefined) => caRefusals(before, desired, false);
 
 /** Members with these lists verify each other. */
 const agree = (one: number[], other: number[]) => one.includes(other[0]!) && other.includes(one[0]!);
@@ -88,7 +86,7 @@ describe("a change of tlsCaGenerations", () => {
                 // The lists that some member may be running.
                 let running = [[1]];
                 for (const { desired, succeeds } of updates) {
-                    if (caRefusals({ before, desired, succeeded: hasSucceeded }).length === 0) {
+                    if (caRefusals(before, desired, hasSucceeded).length === 0) {
                         running = [...running, desired];
                         assert.ok(
                             running.every((one) => running.every((other) => agree(one, other))),

@@ -1,15 +1,15 @@
 import { namesOf, PVC_TEMPLATE } from "../../names";
-import { input, isSet, type Options } from "../../settings/options";
+import { isSet, type Options } from "../../settings/options";
 import { unforcedMetadata } from "../shared/metadata";
 import {
     access,
-    accessFor,
     allPodNames,
     allPvcNames,
     desiredStateRules,
     EVENT_RULE,
     REVISION_RULE,
     rule,
+    subjectOf,
     type Access,
     type Rules,
 } from "../shared/rbac";
@@ -38,11 +38,7 @@ export function backupAccess(options: Options): Access {
         : undefined;
     const supplied = options.layout.backup?.hasOwnAccount ? [withBackup(options, [], backupAccount)] : [];
     // The gate keeps the program's own account, so a supplied one that is missing cannot hold up the members.
-    const subjects = [backup, ...supplied].map((name) => ({
-        kind: "ServiceAccount",
-        name,
-        namespace: input(options, "namespace"),
-    }));
+    const subjects = [backup, ...supplied].map((name) => subjectOf(options, name));
     const own = annotations ? { ...account, metadata: { ...unforcedMetadata(options, backup), annotations } } : account;
     return { account: own, role, binding: { ...binding, subjects } };
 }
@@ -61,9 +57,10 @@ export function restoreAccess(options: Options, recoverFrom: number): Access {
         restore,
         isSet(options, "confirmRollback") ? safetyBackup : undefined,
     );
+    const { account, role, binding } = access(options, restore, rules);
     return options.layout.backup?.hasIdentity
-        ? accessFor(withBackup(options, [], backupAccount), options, restore, rules)
-        : access(options, restore, rules);
+        ? { role, binding: { ...binding, subjects: [subjectOf(options, withBackup(options, [], backupAccount))] } }
+        : { account, role, binding };
 }
 
 /** `safetyJob` is set if the restore may be a rollback. */

@@ -25,6 +25,10 @@ export interface Access {
     binding: k8s.rbac.v1.RoleBindingArgs;
 }
 
+export function subjectOf(options: Options, name: pulumi.Input<string>): k8s.types.input.rbac.v1.Subject {
+    return { kind: "ServiceAccount", name, namespace: input(options, "namespace") };
+}
+
 export function access(options: Options, name: string, rules: Rules): Required<Access> {
     return {
         account: { metadata: unforcedMetadata(options, name), automountServiceAccountToken: false },
@@ -32,16 +36,9 @@ export function access(options: Options, name: string, rules: Rules): Required<A
         binding: {
             metadata: metadata(options, name),
             roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name },
-            subjects: [{ kind: "ServiceAccount", name, namespace: input(options, "namespace") }],
+            subjects: [subjectOf(options, name)],
         },
     };
-}
-
-/** The Role called `name`, bound to the existing ServiceAccount `account`. */
-export function accessFor(account: pulumi.Input<string>, options: Options, name: string, rules: Rules): Access {
-    const { role, binding } = access(options, name, rules);
-    const subjects = [{ kind: "ServiceAccount", name: account, namespace: input(options, "namespace") }];
-    return { role, binding: { ...binding, subjects } };
 }
 
 /** Read access to the desired state: the StatefulSet and the request ConfigMaps. */

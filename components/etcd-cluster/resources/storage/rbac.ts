@@ -2,9 +2,9 @@
 import type * as k8s from "@pulumi/kubernetes";
 
 import { namesOf } from "../../names";
-import { input, resolved, type Options } from "../../settings/options";
+import { resolved, type Options } from "../../settings/options";
 import { FORCED, metadata } from "../shared/metadata";
-import { access, allPvcNames, EVENT_RULE, rule, type Access, type Rules } from "../shared/rbac";
+import { access, allPvcNames, EVENT_RULE, rule, subjectOf, type Access, type Rules } from "../shared/rbac";
 import { testVolumeOf } from "./jobs";
 
 /** The check reads the test Job, records the migration and deletes the StatefulSet. */
@@ -44,7 +44,7 @@ export function volumeAccess(options: Options): {
         binding: {
             metadata: clusterWide,
             roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name },
-            subjects: [{ kind: "ServiceAccount", name: rollout, namespace: input(options, "namespace") }],
+            subjects: [subjectOf(options, rollout)],
         },
     };
 }

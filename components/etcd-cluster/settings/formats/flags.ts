@@ -39,12 +39,6 @@ function otherVersionFix(name: string, { lines }: Flag, line: string): string {
     return `etcd ${line} does not have this flag (it exists in ${lines.join(", ")}). ${fix}`;
 }
 
-/** Every allowed flag, with the minor versions that have it. */
-export const ALLOWED_FLAG_VERSIONS: [name: string, lines: string[]][] = [...ALLOWED_FLAGS].map(([name, { lines }]) => [
-    name,
-    lines,
-]);
-
 type Toggle = [flag: string, gate?: string];
 
 /** The first flag or feature gate of each pair requires the second. */

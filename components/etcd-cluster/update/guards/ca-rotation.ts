@@ -5,17 +5,8 @@
  */
 import { FIRST_CA } from "../../settings/topics/tls";
 
-/** CA lists from the component's inputs. A missing list means the first CA. */
-export interface CaLists {
-    /** The list of the last `pulumi up`. */
-    before?: unknown;
-    /** Whether that update succeeded, so that all members run its list. */
-    succeeded: boolean;
-    desired?: unknown;
-}
-
-/** One message if the desired list is refused, otherwise none. */
-export function caRefusals({ before, succeeded, desired }: CaLists): string[] {
+/** Compares two recorded CA lists. A missing list means the first CA. If the last update `succeeded`, all members run `before`. */
+export function caRefusals(before: unknown, desired: unknown, succeeded: boolean): string[] {
     const from = listOf(before);
     const to = listOf(desired);
     if (format(from) === format(to)) {

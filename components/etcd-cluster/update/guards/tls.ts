@@ -21,6 +21,6 @@ export const TLS_GUARD: Guard = {
     permits: ({ before, after }) => ((before.tls === undefined) !== (after.tls === undefined) ? ["clusterDomain"] : []),
     refusals: ({ before, after, succeeded }) =>
         isCaRotation(before, after)
-            ? caRefusals({ before: before.tlsCaGenerations, succeeded, desired: after.tlsCaGenerations })
+            ? caRefusals(before.tlsCaGenerations, after.tlsCaGenerations, succeeded)
             : tlsRefusals(before, after, succeeded),
 };
