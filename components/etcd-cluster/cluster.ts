@@ -13,7 +13,7 @@ import { registerRecoveryRequest } from "./resources/recovery/request";
 import { registerReplacement } from "./resources/replace";
 import { registerRollout } from "./resources/rollout";
 import type { After, Context } from "./resources/shared/context";
-import { registerDefaultImages } from "./resources/shared/default-images";
+import { registerDefaultImages } from "./resources/shared/remember";
 import { rootPasswordSecretName } from "./resources/shared/secret";
 import { registerStorageMigration } from "./resources/storage";
 import { registerExpiries } from "./resources/tls/expiries";

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "child_process";
 
 import { etcdVariables } from "../../components/etcd-cluster/resources/server/corruption-checks";
-import { flagVariables } from "../../components/etcd-cluster/resources/server/flag-variables";
+import { flagVariables } from "../../components/etcd-cluster/resources/pods/variables";
 import { ETCD } from "../../tools/toolchain/pins";
 import { login, put, readPrefix } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";

@@ -7,7 +7,7 @@ import * as os from "os";
 import * as path from "path";
 
 import { flagConflicts, flagProblem } from "../../components/etcd-cluster/settings/formats/flags";
-import { flagVariables } from "../../components/etcd-cluster/resources/server/flag-variables";
+import { flagVariables } from "../../components/etcd-cluster/resources/pods/variables";
 import { waitFor } from "../support/shell/wait";
 import { ALLOWED_FLAGS } from "../../components/etcd-cluster/settings/formats/flags-allowed";
 

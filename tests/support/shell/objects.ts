@@ -1,6 +1,6 @@
 // The Kubernetes objects that one cluster's scripts use. RBAC and the ConfigMaps come from the program's own manifests.
 import { backupAccess } from "../../../components/etcd-cluster/resources/backup/rbac";
-import { backupResults } from "../../../components/etcd-cluster/resources/backup/results";
+import { backupResults } from "../../../components/etcd-cluster/resources/backup";
 import { defragmentationAccess } from "../../../components/etcd-cluster/resources/defrag/rbac";
 import { clusterStateConfigMap } from "../../../components/etcd-cluster/resources/members/cluster-state";
 import { disruptionBudget } from "../../../components/etcd-cluster/resources/members/disruption-budget";

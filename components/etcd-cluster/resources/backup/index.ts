@@ -6,23 +6,20 @@ import { backupMetricsLabelsOf, namesOf } from "../../names";
 import { requestedBackup, requestedPoint } from "../../settings/formats/recovery-points";
 import { isSet, type Options } from "../../settings/options";
 import { allOf, type After, type Context, type Stage } from "../shared/context";
-import { WRITTEN_BY_PODS } from "../shared/metadata";
+import { unforcedMetadata, WRITTEN_BY_PODS } from "../shared/metadata";
 import { registerAccess } from "../shared/rbac";
 import { registerFiles, registerScripts } from "../shared/scripts";
 import { registerArchiver } from "./archiver";
 import { bundle } from "./archiver-bundle";
-import { storeCheckJob } from "./check";
 import { backupCronJob } from "./cron-job";
 import { backupGate, beforeChangeJob } from "./gate";
-import { backupListJob } from "./list";
 import { backupMetrics } from "./metrics";
 import { identityPolicy, metricsPolicy } from "./policies";
 import { backupAccess, restoreAccess } from "./rbac";
 import { restoreJob, safetyBackupJob } from "./restore";
-import { backupResults } from "./results";
+import { backupListJob, backupVolumeJob, storeCheckJob } from "./store-jobs";
 import { mayOwnVolume } from "./store-pod";
 import { registerRestoreTemplates } from "./templates";
-import { backupVolumeJob } from "./volume-job";
 
 /** The `backups` output, for people to read. Inside that location, each cluster has a directory named after its ID. */
 export function backupLocation({ name, backup }: Options<"backup">): string | undefined {
@@ -172,3 +169,11 @@ const registerJob = (
     job: k8s.batch.v1.JobArgs,
     dependsOn: Stage,
 ): pulumi.Resource => new k8s.batch.v1.Job(`${name}-${role}`, job, { parent, dependsOn });
+
+/**
+ * The ConfigMap in which backup pods record their results (scripts/backup/lib/results.sh). Like the cluster-state
+ * ConfigMap, Pulumi creates it empty and never updates it.
+ */
+export function backupResults(options: Options): k8s.core.v1.ConfigMapArgs {
+    return { metadata: unforcedMetadata(options, namesOf(options.name).backup) };
+}

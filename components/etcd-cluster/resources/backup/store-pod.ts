@@ -119,7 +119,7 @@ export function withWorkSpace(options: RestoringOptions, container: Container, m
 
 /**
  * A Job's pod with the store's volumes. It has the backup labels, so one NetworkPolicy lets all such pods reach the store.
- * `fsGroup` would change the group of every file on `backup.volume`, so only volume-job.ts sets it. Without that
+ * `fsGroup` would change the group of every file on `backup.volume`, so only backupVolumeJob sets it. Without that
  * group, the Secrets' files must be readable by every user of the pod.
  */
 export function storePod(options: StoreOptions, role: JobRole, pod: JobPod): k8s.types.input.core.v1.PodTemplateSpec {

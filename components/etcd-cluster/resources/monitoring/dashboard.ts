@@ -1,6 +1,5 @@
-/** A cluster's Grafana dashboard. dashboard-config-map.ts loads this module lazily. */
-import { DashboardBuilder, DatasourceVariableBuilder } from "@grafana/grafana-foundation-sdk/dashboard";
-import type { Dashboard } from "@grafana/grafana-foundation-sdk/dashboard";
+/** A cluster's Grafana dashboard. index.ts loads this module lazily. */
+import { DashboardBuilder, DatasourceVariableBuilder, type Dashboard } from "@grafana/grafana-foundation-sdk/dashboard";
 import { DataqueryBuilder } from "@grafana/grafana-foundation-sdk/prometheus";
 import { PanelBuilder } from "@grafana/grafana-foundation-sdk/timeseries";
 import { createHash } from "crypto";

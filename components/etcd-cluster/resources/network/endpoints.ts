@@ -1,4 +1,5 @@
 /** Registers the Services that clients connect to, and computes their URLs. */
+import type { V1ServiceSpec } from "@kubernetes/client-node";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
@@ -7,9 +8,10 @@ import { withOrdinal } from "../../settings/formats/member-services";
 import { input, resolved, type Options } from "../../settings/options";
 import { schemeOf } from "../../settings/options/tls-sources";
 import type { ClientServiceType } from "../../settings/types/network";
+import { unwrap } from "../../util/awaiting";
+import { resourceHook } from "../../util/hooks";
 import { derive } from "../../util/unresolved";
 import { allOf, type After, type Context } from "../shared/context";
-import { refuseOtherClass } from "./class-guard";
 import { clientService, memberService } from "./services";
 
 /** The URLs that become the component's outputs. */
@@ -104,3 +106,19 @@ function urlOf(
             });
     }
 }
+
+/**
+ * A Service's `beforeUpdate` hook. Kubernetes cannot change the class of a load balancer, and its error names no remedy. A webhook
+ * may have given the live Service a class, which the user may then name.
+ */
+const refuseOtherClass = (name: string): pulumi.ResourceHook =>
+    resourceHook(`${name}-load-balancer`, async ({ oldInputs, oldOutputs, newInputs }) => {
+        const specs = await unwrap({ before: oldInputs?.spec, live: oldOutputs?.spec, after: newInputs?.spec });
+        const { before, live, after } = specs as Record<string, V1ServiceSpec | undefined>;
+        const staysBalancer = live?.type === "LoadBalancer" && after?.type === "LoadBalancer";
+        if (staysBalancer && [before, live].every((spec) => spec?.loadBalancerClass !== after.loadBalancerClass)) {
+            throw new Error(
+                "refused, the Service was not changed:\n  loadBalancerClass cannot be changed on an existing load balancer. Revert it, or first run pulumi up with the type ClusterIP. That deletes the load balancer and its address.",
+            );
+        }
+    });

@@ -8,3 +8,12 @@ export const variables = (values: Record<string, pulumi.Input<string> | undefine
     Object.entries(values).flatMap(([name, value]) =>
         value === undefined || value === false ? [] : [{ name: prefix + name, value }],
     );
+
+/** The environment variable from which etcd reads a flag. */
+export const variableOf = (flag: string) => `ETCD_${flag.toUpperCase().replaceAll("-", "_")}`;
+
+export function flagVariables(flags: Record<string, string>): Variables {
+    return Object.keys(flags)
+        .sort()
+        .map((flag) => ({ name: variableOf(flag), value: flags[flag]! }));
+}

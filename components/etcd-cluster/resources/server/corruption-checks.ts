@@ -4,8 +4,7 @@
  * this member.
  */
 import type { EtcdOptions } from "../../settings/options";
-import type { Variables } from "../pods/variables";
-import { flagVariables, variableOf } from "./flag-variables";
+import { flagVariables, variableOf, type Variables } from "../pods/variables";
 
 /** Holds the assignment that controls the startup check. The scripts append `true` or `false` and export it. */
 const STARTUP_CHECK_VARIABLE = "COMPARE_AT_START";

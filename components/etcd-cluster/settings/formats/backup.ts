@@ -13,14 +13,13 @@ import {
     type EtcdBackupKeep,
 } from "../types/backup";
 import { isImage, isInteger, isObjectName, isRecord, type Check } from "../values/checks";
-import { CRON_SCHEDULE, isCronSchedule } from "../values/cron";
+import { CRON_SCHEDULE, isCronSchedule, schedule } from "../values/cron";
 import { period } from "../values/durations";
 import { fieldConflicts, fieldProblems, nested, oneOf, type Fields } from "../values/fields";
 import { HIDDEN, type Problem } from "../values/problem";
 import { parseQuantity } from "../values/quantity";
 import { fieldsOf } from "../values/respell";
 import { address, size } from "../values/scalar-spelling";
-import { schedule } from "../values/schedule-spelling";
 import { ANNOTATIONS, choiceOf, objectSetting } from "../values/setting";
 import { AZURE, GCS, isServerUrl, S3, s3Conflicts } from "./backup-store";
 import { DEFAULT_IMAGES } from "./default-images";

@@ -1,7 +1,7 @@
 import { isRecord } from "../values/checks";
-import { annotations } from "../values/map-spelling";
 import { mapOf } from "../values/respell";
 import { folded, type Spelling } from "../values/scalar-spelling";
+import { annotations } from "../values/setting";
 import { ALLOWED_FLAGS } from "./flags-allowed";
 
 /** Spelling assumes the newest etcd, which has every feature gate. Validation compares the flags with the actual version. */

@@ -1,10 +1,13 @@
 /** Applies the defaults to valid arguments. */
-import type { DefaultImages } from "../formats/default-images";
+import type * as pulumi from "@pulumi/pulumi";
+
+import { derive } from "../../util/unresolved";
+import { DEFAULT_IMAGES, ETCD_REPOSITORY, type DefaultImages } from "../formats/default-images";
 import { EACH_SETTING } from "../topics";
+import { mirrored, selectVersion } from "../topics/images";
 import type { EtcdClusterArgs } from "../types";
 import type { PlainArgs } from "../values/setting";
-import type { EtcdOptions, Options } from ".";
-import { selectImages } from "./images";
+import type { EtcdOptions, Images, Options } from ".";
 
 /** `checked` has the same values as `args`, with Outputs that resolve only if all arguments are valid. */
 export function optionsFrom(
@@ -27,3 +30,20 @@ export function optionsFrom(
 }
 
 export const resolve = (args: PlainArgs): EtcdOptions => optionsFrom(args) as EtcdOptions;
+
+/** Chooses each image: the user's, or else the stack's default. */
+function selectImages(args: EtcdClusterArgs, defaults: pulumi.Input<DefaultImages> = DEFAULT_IMAGES): Images {
+    const byDefault = (key: keyof DefaultImages): pulumi.Input<string> => derive(defaults, (plain) => plain[key]);
+    const version = selectVersion(args, byDefault("version"));
+    const etcd = derive(version, (plain) => `${ETCD_REPOSITORY}:v${plain}`);
+    // If one field of `backup` is an Output, the validation has turned the whole object into one.
+    const fromBackup = (field: "image" | "nodeImage", fallback: pulumi.Input<string>): pulumi.Input<string> =>
+        derive({ backup: args.backup, fallback }, (plain) => plain.backup?.[field] ?? plain.fallback);
+    return {
+        version,
+        etcd: args.image ?? mirrored(args, etcd),
+        kubectl: args.kubectlImage ?? mirrored(args, byDefault("kubectl")),
+        rclone: fromBackup("image", mirrored(args, byDefault("rclone"))),
+        node: fromBackup("nodeImage", mirrored(args, byDefault("node"))),
+    };
+}

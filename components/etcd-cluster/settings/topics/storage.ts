@@ -1,15 +1,15 @@
 /** Volumes, the size of the database, and the CronJobs that maintain both. */
+import type * as pulumi from "@pulumi/pulumi";
+
 import { derive } from "../../util/unresolved";
 import { defaultQuota, MIN_QUOTA } from "../formats/database-quota";
 import type { EtcdClusterArgs } from "../types";
 import { atLeast, isObjectName, isText, type Check } from "../values/checks";
-import { CRON_SCHEDULE, isCronSchedule } from "../values/cron";
+import { CRON_SCHEDULE, isCronSchedule, schedule } from "../values/cron";
 import { duration, period } from "../values/durations";
 import { parseQuantity } from "../values/quantity";
 import { orOff, rewritten, size } from "../values/scalar-spelling";
-import { schedule } from "../values/schedule-spelling";
 import { ANNOTATIONS, BOOLEAN, LABELS, NO_RESTART, RESTARTS, type Settings } from "../values/setting";
-import type * as pulumi from "@pulumi/pulumi";
 
 /** etcd keeps two 64 MB WAL files, plus the database and a snapshot. The minimum also catches a forgotten unit. */
 const MIN_STORAGE = 256 * 2 ** 20;

@@ -1,5 +1,6 @@
 /** Parses CronJob schedules, so that a bad one fails at preview. The syntax is that of robfig/cron, which Kubernetes uses. */
 import { millisecondsIn } from "./durations";
+import { rewritten } from "./scalar-spelling";
 
 /** For each field: minimum, maximum, and the names that stand for numbers, starting at the minimum. */
 const FIELDS: [number, number, string[]][] = [
@@ -155,3 +156,18 @@ function numbersOf(field: string, [min, max, names]: (typeof FIELDS)[number]): n
     });
     return [...new Set(chosen)].sort((a, b) => a - b);
 }
+
+/** The spelling of a schedule. It also rewrites Sunday as 7, which crontab accepts and Kubernetes does not. */
+export const schedule = rewritten((given) => {
+    const fields = given.split(/[ \t]+/);
+    if (given.startsWith("@")) {
+        return fields.join(" ").toLowerCase();
+    }
+    return fields.map((field, index) => (index === 4 ? withSundayAsZero(field) : field)).join(" ");
+});
+
+const withSundayAsZero = (field: string): string =>
+    field
+        .split(",")
+        .map((part) => part.replace(/^7$/, "0").replace(/^([0-6])-7$/, "$1-6,0"))
+        .join(",");

@@ -1,11 +1,10 @@
 /** The declaration of a setting, and the parts that many declarations share. */
 import type { Plain } from "../../util/unresolved";
 import type { EtcdClusterArgs } from "../types";
-import { isAnnotations, isBoolean, isLabels, isOneOf, isRecord, type Check } from "./checks";
-import { annotations, labels } from "./map-spelling";
+import { isAnnotations, isBoolean, isLabels, isLabelValue, isOneOf, isRecord, type Check } from "./checks";
 import type { Problem } from "./problem";
-import type { Rule } from "./respell";
-import type { Spelling } from "./scalar-spelling";
+import { mapOf, type Rule } from "./respell";
+import { exactText, type Spelling } from "./scalar-spelling";
 
 export type Key = keyof EtcdClusterArgs;
 
@@ -99,6 +98,11 @@ export function choiceOf(choices: Record<string, string> | string[]) {
     const allowed = `${values.slice(0, -1).join(", ")} or ${values.at(-1)!}`;
     return { kind: "text", check: isOneOf(values), allowed } as const;
 }
+
+const labels = mapOf(() => ({ check: isLabelValue }));
+
+/** The spelling of annotations, in whose values every character counts. */
+export const annotations = mapOf(() => ({ check: (value) => typeof value === "string", onlySpelling: exactText }));
 
 export const STRING_MAP = "Record<string, pulumi.Input<string>>";
 

@@ -1,0 +1,75 @@
+/** The small Jobs that test the store, list its backups, and make a backup volume writable. */
+import type * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
+
+import { namesOf } from "../../names";
+import type { Options } from "../../settings/options";
+import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
+import { awaitedJob, backgroundJob } from "../pods/jobs";
+import { jobEnvironment, POD_UID, scriptEnvironment } from "../pods/pod";
+import { scriptMounts } from "../pods/volumes";
+import { backupAccount, backupVolume, storeContainer, storePod, withBackup } from "./store-pod";
+
+/** Ends the wait for a pod that cannot start because its image, volume or ServiceAccount is missing. */
+const DEADLINE_SECONDS = 300;
+
+/**
+ * The Job that tests the store (scripts/backup/check.sh). Its pod template holds the store's settings, so it runs again
+ * whenever they change, and after a failure.
+ */
+export function storeCheckJob(options: Options, token: pulumi.Input<string>): k8s.batch.v1.JobArgs {
+    const pod = withBackup(options, JOB_KEYS, (plain) => {
+        // No script reads this. The cloud identity is not part of a pod, and a change to it must repeat the check.
+        const identity = {
+            name: "CHECKED_IDENTITY",
+            value: JSON.stringify(plain.backup.serviceAccountAnnotations ?? {}),
+        };
+        const env = [...scriptEnvironment(plain, token), POD_UID, ...jobEnvironment(), identity];
+        return storePod(plain, "backup", {
+            serviceAccountName: backupAccount(plain),
+            containers: [storeContainer(plain, "backup/check.sh", "check-store", env)],
+        });
+    });
+    return awaitedJob(options, "backup", namesOf(options.name).backupCheck, pod, { deadlineSeconds: DEADLINE_SECONDS });
+}
+
+/**
+ * The Job that lists the backups (scripts/backup/list.sh). It stays suspended, and `etcd-cluster` runs a copy of it. A
+ * PodTemplate would do too, but the role `admin` may not create one. It does not depend on the members, so it exists in a
+ * new stack whose restore has failed.
+ */
+export function backupListJob(options: Options, token: pulumi.Input<string>): k8s.batch.v1.JobArgs {
+    const pod = withBackup(options, JOB_KEYS, (plain) =>
+        storePod(plain, "backup", {
+            serviceAccountName: backupAccount(plain),
+            automountServiceAccountToken: false,
+            containers: [storeContainer(plain, "backup/list.sh", "list-backups", scriptEnvironment(plain, token))],
+        }),
+    );
+    return backgroundJob(options, "backup", namesOf(options.name).backupList, pod, "suspended");
+}
+
+/**
+ * The only Job that mounts `backup.volume` with `fsGroup`, which makes the kubelet hand the whole volume to the pods'
+ * group. Other pods resume it for an empty volume that they cannot write to (scripts/backup/lib/ownership.sh).
+ */
+export function backupVolumeJob(options: Options, token: pulumi.Input<string>): k8s.batch.v1.JobArgs {
+    const pod = withBackup(options, JOB_KEYS, (plain) => {
+        const { mount, volume } = backupVolume(plain.backup.volume!);
+        const container = scriptContainer(plain, "backup/own-volume.sh", {
+            name: "own-volume",
+            env: [
+                ...scriptEnvironment(plain, token),
+                ...jobEnvironment(),
+                { name: "DESTINATION", value: mount.mountPath },
+            ],
+            volumeMounts: [...scriptMounts, mount],
+        });
+        return jobPod(plain, "backup", {
+            serviceAccountName: backupAccount(plain),
+            containers: [container],
+            volumes: [volume],
+        });
+    });
+    return backgroundJob(options, "backup", namesOf(options.name).backupVolume, pod, "suspended");
+}
