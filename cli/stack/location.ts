@@ -4,7 +4,7 @@ import * as path from "path";
 
 import type { ProviderSettings } from "../../components/etcd-cluster/for-cli";
 import { Project } from "../../stacks/project";
-import { DESCRIPTION_FILE, type Description } from "../../stacks/records";
+import { DESCRIPTION_FILE, type ConfigLayout, type Description } from "../../stacks/records";
 import type { Selection } from "../cluster/cluster";
 import { NoCluster, Refusal, UsageError } from "../support/errors";
 import { log, quoted } from "../support/output";
@@ -58,7 +58,12 @@ export async function locateInState(stack: Stack, state: State, { name, namespac
     );
 }
 
-async function locateComponent(stack: Stack, state: State, component: Resource): Promise<Location> {
+async function locateComponent(
+    stack: Stack,
+    state: State,
+    component: Resource,
+    layout: ConfigLayout | undefined = component === state.configured ? state.pin : undefined,
+): Promise<Location> {
     const recorded = state.providerOf(component);
     const hasDefaultProvider = recorded === undefined || isDefaultProvider(recorded);
     const { kubeconfig, context, cluster } = recorded?.inputs ?? {};
@@ -74,7 +79,6 @@ async function locateComponent(stack: Stack, state: State, component: Resource):
         cluster: cluster || undefined,
     };
     const configured = hasDefaultProvider && stack.project ? await readProviderConfig(stack) : undefined;
-    const layout = component === state.configured ? state.pin : undefined;
     return {
         ...state.placeOf(component)!,
         stack: stack.withLayout(layout ?? {}),
@@ -98,7 +102,8 @@ async function readProviderConfig(stack: Stack): Promise<ProviderSettings | unde
 
 /** The cluster of `etcdStack`, which need not exist yet. Undefined if the program does not call that function. */
 export async function locateConfigured(stack: Stack, state: State): Promise<Location | undefined> {
-    if (state.pin && state.placeOf() && state.providerOf(state.configured!)) {
+    const isRecorded = state.placeOf() && state.providerOf(state.configured!);
+    if (isRecorded && state.pin) {
         return locateComponent(stack, state, state.configured!);
     }
     const file = createPrivateFile("");
@@ -108,6 +113,10 @@ export async function locateConfigured(stack: Stack, state: State): Promise<Loca
         return status === 0 ? undefined : tolerate(new Refusal(`${stdout}${stderr}\nThe program's preview fails.`));
     }
     const { name, namespace, provider, hasDefaultProvider, args, ...layout } = JSON.parse(text) as Description;
+    // A pulumi destroy that stops at a protected resource has deleted the pin.
+    if (isRecorded) {
+        return locateComponent(stack, state, state.configured!, layout);
+    }
     if (name === undefined || namespace === undefined || provider === undefined) {
         throw new Refusal(
             "the preview does not know the namespace or the provider's settings yet. First create the resources that they come from, with the call of etcdStack commented out.",

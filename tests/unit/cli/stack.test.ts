@@ -4,10 +4,12 @@ import { spawn } from "child_process";
 import { once } from "events";
 import * as fs from "fs";
 
-import type { Location } from "../../../cli/stack/location";
+import { locateConfigured, type Location } from "../../../cli/stack/location";
 import { adaptCommands } from "../../../cli/stack/printed";
+import type { Stack } from "../../../cli/stack/stack";
 import { State, type Resource } from "../../../cli/stack/state";
 import { COMPONENT_TYPE, OWN_TARGETS, REFRESHING_UPDATE } from "../../../components/etcd-cluster/names";
+import { DESCRIPTION_FILE } from "../../../stacks/records";
 import { waitFor } from "../../support/shell/wait";
 
 const resource = (type: string, name: string, more: Partial<Resource> = {}): Resource => ({
@@ -44,6 +46,34 @@ describe("a stack's state", () => {
         };
         assert.match(beside("orders"), /EtcdCluster\$\*\*::etcd-\*'$/);
         assert.equal(beside("etcd-2"), `--target ${component.urn} --target '${child.urn}'`);
+    });
+});
+
+describe("a stack whose pin a refused pulumi destroy has deleted", () => {
+    it("is still located by its recorded cluster state and provider", async () => {
+        const place = { name: "db", namespace: "apps" };
+        const provider = resource("pulumi:providers:kubernetes", "main", { id: "1", inputs: { context: "prod" } });
+        const component = resource(COMPONENT_TYPE, "etcd", { inputs: place });
+        const clusterState = resource("kubernetes:core/v1:ConfigMap", "etcd-formation", {
+            parent: component.urn,
+            provider: `${provider.urn}::1`,
+            outputs: { metadata: { name: "db-formation", uid: "u1" } },
+        });
+        const stack = {
+            withLayout: (layout: object) => ({ layout }),
+            preview: async (_: string[], env: Record<string, string>) => {
+                fs.writeFileSync(
+                    env[DESCRIPTION_FILE]!,
+                    JSON.stringify({ ...place, provider: {}, configNamespace: "etcd" }),
+                );
+                return { status: 1 };
+            },
+        } as unknown as Stack;
+        const location = (await locateConfigured(stack, stateOf(provider, component, clusterState)))!;
+        assert.deepEqual(
+            [location.uid, location.provider.context, location.isConfigured, location.stack.layout],
+            ["u1", "prod", true, { configNamespace: "etcd" }],
+        );
     });
 });
 
