@@ -4,17 +4,16 @@ import { runInNewContext } from "vm";
 
 import type { Cluster } from "../../../cli/cluster/cluster";
 import { readPendingChange } from "../../../cli/cluster/pending-change";
-import type { View } from "../../../cli/cluster/view";
 import { reasonToCopy } from "../../../cli/migration/method";
 import type { Source } from "../../../cli/migration/source";
-import { FULL } from "../../../cli/plans/reclaim";
-import { findPendingRequest } from "../../../cli/recovery/request";
+import { FULL } from "../../../cli/cluster/live-size";
+import { findPendingRequest } from "../../../cli/cluster/recovery-request";
 import { STAMP } from "../../../components/etcd-cluster/names";
 import { defragmentationOverdue } from "../../../components/etcd-cluster/resources/monitoring/storage-alerts";
 import { GRACE_SECONDS } from "../../../components/etcd-cluster/settings/checks/pod-reserved-names";
 import { largestQuota } from "../../../components/etcd-cluster/settings/formats/database-quota";
 import { Shell } from "../../support/shell/functions";
-import { member, supported, view } from "../../support/unit/cli-view";
+import { member, supported } from "../../support/unit/cli-view";
 
 const MIB = 2 ** 20;
 
@@ -88,8 +87,8 @@ describe("the scripts and the TypeScript agree on", () => {
             });
             const old = { ...member(0), pod: { metadata: { labels: { "controller-revision-hash": "old" } } } };
             const statefulSet = { status: { replicas: 1, updateRevision: "new" } };
-            const changed: View = view([old], { cluster: { get } as unknown as Cluster, statefulSet });
-            const inCommand = (await readPendingChange(changed)) === undefined;
+            const cluster = { get } as unknown as Cluster;
+            const inCommand = (await readPendingChange(cluster, [old], statefulSet)) === undefined;
             assert.deepEqual([out.length === 0, inCommand], [isIgnored, isIgnored], name);
         }
     });

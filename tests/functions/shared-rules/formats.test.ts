@@ -5,11 +5,11 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { BASE_UID, formatPointName, parsePointName } from "../../../archiver/catalogue/names";
-import { fact, recordFact } from "../../../archiver/facts";
+import { readFact, recordFact } from "../../../archiver/facts";
 import { OPERATIONS } from "../../../archiver/store/operations";
 import { isRollbackAlarm, parseMembership } from "../../../cli/cluster/membership";
 import { COPY_NAME } from "../../../cli/cluster/old-members";
-import { checkSnapshot } from "../../../cli/commands/snapshot";
+import { checkSnapshot } from "../../../cli/backup/snapshot-file";
 import { keepCommand } from "../../../components/etcd-cluster/settings/formats/kept-volumes";
 import { parseQuantity } from "../../../components/etcd-cluster/settings/values/quantity";
 import { fresh, learner, Shell, voter } from "../../support/shell/functions";
@@ -110,7 +110,7 @@ describe("the scripts and the TypeScript agree on", () => {
             recordFact("life", "new");
             recordFact("life-time", "other");
             for (const [key, value] of Object.entries({ life: "new", doing: "two words", missing: "" })) {
-                assert.deepEqual([shell.run(`facts_get ${key}`).out.join(), fact(key)], [value, value]);
+                assert.deepEqual([shell.run(`facts_get ${key}`).out.join(), readFact(key)], [value, value]);
             }
         } finally {
             delete process.env.WORK_DIR;
