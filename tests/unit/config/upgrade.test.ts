@@ -1,7 +1,19 @@
 // The guard on changes of version.
 import assert from "node:assert/strict";
 
-import { versionRefusals, type Versions } from "../../../components/etcd-cluster/update/guards/version";
+import { VERSION_GUARD } from "../../../components/etcd-cluster/update/guards/version";
+
+type Versions = Record<string, unknown>;
+
+const versionRefusals = ({ running, attempted, desired, allowDowngrade, allowedDowngrade, knownDowngrade }: Versions) =>
+    VERSION_GUARD.refusals({
+        before: { version: attempted, allowDowngrade: allowedDowngrade, knownDowngrade },
+        after: { version: desired, allowDowngrade },
+        outputs: { version: running },
+        succeeded: running !== undefined,
+        kubectl: "",
+        cleanup: "",
+    });
 
 const from = (running: string, desired: string): Versions => ({ running, attempted: running, desired });
 /** The last `pulumi up`, to that version, failed. */

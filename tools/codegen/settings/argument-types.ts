@@ -73,7 +73,7 @@ function property(key: string, setting: AnySetting): string[] {
         whyPlain && `It cannot be an Output, because it ${whyPlain}`,
     ];
     const text = sentences.flatMap((sentence) => (sentence ? [`${sentence}.`] : [])).join(" ");
-    const unset = setting.default === undefined ? setting.defaultText : JSON.stringify(setting.default);
+    const unset = setting.default === undefined ? (setting.defaultText ?? "none") : JSON.stringify(setting.default);
     return [
         "    /**",
         ...[text, `@default ${unset}`].flatMap((paragraph) => wrap(withoutLinks(paragraph), "     *")),

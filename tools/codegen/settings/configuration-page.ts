@@ -64,7 +64,7 @@ function section(title: string, settings: [string, AnySetting][]): string {
 }
 
 function row([key, setting]: [string, AnySetting]): string {
-    const defaultValue = setting.default === undefined ? setting.defaultText : `\`${setting.default}\``;
+    const defaultValue = setting.default === undefined ? (setting.defaultText ?? "none") : `\`${setting.default}\``;
     return `| \`${key}\` | ${defaultValue} | ${setting.description} | ${withTerms(setting.change)} |`;
 }
 

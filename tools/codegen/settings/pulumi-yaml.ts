@@ -48,7 +48,7 @@ function descriptionOf(key: string, setting: AnySetting): string {
     const unset = value === "" ? "Empty" : JSON.stringify(value);
     return [
         setting.description,
-        ...(setting.default === undefined ? [`${unset} means ${setting.defaultText}`] : []),
+        ...(setting.default === undefined ? [`${unset} means ${setting.defaultText ?? "none"}`] : []),
         `A change ${setting.change}`,
         ...(commands.length > 0 ? [`Example: ${commands.join("; ")}`] : []),
     ]

@@ -23,7 +23,6 @@ export const ADOPTION = {
         check: isListOf(isPlainUrl, 9),
         spelling: address,
         allowed: "a list of at most 9 member URLs such as http://etcd-0.etcd-headless.old.svc.cluster.local:2379",
-        defaultText: "none",
         fallback: [],
         description:
             "Client URLs of a running etcd cluster to [join instead of bootstrapping](docs/migration.md#migrate-without-downtime). Auth stays unchanged until you unset this",

@@ -63,7 +63,6 @@ export const CREDENTIALS = {
         check: isText(/^[\x20-\x7e]{8,128}$/),
         allowed: "8 to 128 printable ASCII characters",
         secret: true,
-        defaultText: "none",
         description:
             "The current password (the output `rootPassword`), during a rotation. The new password must not contain spaces. Set it with `--secret`, and unset it after `pulumi up` succeeds",
         examples: ["first-password", "second-password"],
@@ -74,7 +73,6 @@ export const CREDENTIALS = {
         kind: "text",
         check: isObjectName,
         allowed: "the name of a Secret",
-        defaultText: "none",
         description: "An existing Secret with the root password, instead of `rootPassword`",
         details:
             "The stack never reads the Secret, so the output `rootPassword` is undefined. To rotate, write the new password, without spaces, to the key `rootPasswordSecretKey` and the old one to `previous`. Members apply it within a minute or two, without `pulumi up`",

@@ -105,7 +105,6 @@ export const IMAGES = {
         check: isRegistry,
         spelling: address,
         allowed: "a registry host with an optional path and no tag, such as registry.example.org/mirror",
-        defaultText: "none",
         description:
             "[Mirror](docs/production.md#private-registries) that holds the default images under their full names, as in `<imageRegistry>/docker.io/library/busybox`. It does not apply to images that you set",
         examples: ["registry.example.org", "mirror.example.org"],

@@ -14,7 +14,34 @@ import { SERVER } from "./server";
 import { STORAGE } from "./storage";
 import { TLS } from "./tls";
 
-const BY_TOPIC = {
+const TABLE = {
+    ...MEMBERS,
+    ...IMAGES,
+    ...SERVER,
+    ...PODS,
+    ...STORAGE,
+    ...NETWORK,
+    ...CREDENTIALS,
+    ...CLIENTS,
+    ...TLS,
+    ...RECOVERY,
+    ...ADOPTION,
+    ...BACKUP,
+    ...MONITORING,
+} satisfies Settings;
+
+/** The table's exact type, from which the types of the options are derived. */
+export type SettingsTable = typeof TABLE;
+
+export const SETTINGS: Settings = TABLE;
+
+/** The table as a list, for code that treats all settings alike. */
+export const EACH_SETTING = Object.entries(TABLE) as [Key, AnySetting][];
+
+export const KEYS = EACH_SETTING.map(([key]) => key);
+
+/** The same settings under their headings in docs/configuration.md. */
+export const TOPICS: Record<string, Partial<Settings>> = {
     Members: MEMBERS,
     "Version and images": IMAGES,
     "etcd server": SERVER,
@@ -27,18 +54,3 @@ const BY_TOPIC = {
     Migration: ADOPTION,
     "Backups and monitoring": { ...BACKUP, ...MONITORING },
 };
-
-/** The settings under their headings in docs/configuration.md. */
-export const TOPICS: Record<string, Partial<Settings>> = BY_TOPIC;
-
-type Intersection<U> = (U extends unknown ? (each: U) => void : never) extends (all: infer All) => void ? All : never;
-
-/** The exact type of all declarations, from which the types of the options are derived. */
-export type SettingsTable = Intersection<(typeof BY_TOPIC)[keyof typeof BY_TOPIC]>;
-
-export const SETTINGS: Settings = Object.assign({}, ...Object.values(TOPICS)) as SettingsTable;
-
-/** The table as a list, for code that treats all settings alike. */
-export const EACH_SETTING = Object.entries(SETTINGS) as [Key, AnySetting][];
-
-export const KEYS = EACH_SETTING.map(([key]) => key);

@@ -98,7 +98,6 @@ export const MEMBERS = {
         kind: "text",
         check: isText(/^[ -~]+$/, 100),
         allowed: "any value, such as a date: up to 100 printable ASCII characters",
-        defaultText: "none",
         description: "Any value, such as a date, to restart the members",
         details:
             "It replaces `kubectl rollout restart`, which has no effect on this StatefulSet. Unsetting it is a change too",

@@ -111,7 +111,6 @@ export const NETWORK = {
         kind: "text",
         check: isDnsLabel,
         allowed: "the name of a namespace",
-        defaultText: "none",
         description: "Namespace that may reach the metrics port, 2381",
         examples: ["monitoring", "prometheus"],
         change: IN_PLACE,
@@ -143,7 +142,6 @@ export const NETWORK = {
         check: isHost,
         spelling: hostName,
         allowed: "a host name or an IP address",
-        defaultText: "none",
         description: "Host name or IP address that external clients connect to. It goes into the certificate",
         details:
             "It also goes into the output `externalEndpoint`. Without it, that output is only the port, and external clients cannot verify the members",

@@ -35,7 +35,6 @@ const affinitySetting = (key: Key) =>
         spelling: podSpec,
         problems: (value: unknown) => affinityProblems(key, value),
         allowed: "a Kubernetes affinity, with nodeAffinity, podAffinity or podAntiAffinity",
-        defaultText: "none",
         fallback: {},
         examples: [IN_POOL],
     }) as const;
@@ -46,7 +45,6 @@ export const PODS = {
         // Server-side apply refuses a name that appears twice.
         check: isListOf(isObjectName, 16, areDistinct),
         allowed: "a list of at most 16 different Secret names",
-        defaultText: "none",
         fallback: [],
         description: "Pull Secrets for a private registry",
         examples: [["registry"], ["mirror"]],
@@ -60,7 +58,6 @@ export const PODS = {
         problems: unknownTolerationFields,
         allowed:
             "a list of at most 32 Kubernetes tolerations, with key, operator (Exists or Equal), value, effect or tolerationSeconds",
-        defaultText: "none",
         fallback: [],
         unset: [],
         description: "Tolerations of the pods",
@@ -171,7 +168,6 @@ export const PODS = {
         spelling: podSpec,
         problems: podProblems,
         allowed: "a partial PodSpec",
-        defaultText: "none",
         fallback: {},
         description: "Partial PodSpec merged last into all pods. Fields that the scripts depend on are refused",
         details:

@@ -12,7 +12,6 @@ export const RECOVERY = {
         plain: "decides whether the restore Job is created",
         check: isInteger(0, MAX_REPLICAS - 1),
         allowed: "an ordinal from 0 to `replicas` - 1",
-        defaultText: "none",
         unset: -1,
         description: "Ordinal of the member to recover from after a lost quorum. Unset it afterwards",
         details:
@@ -26,7 +25,6 @@ export const RECOVERY = {
         check: (value) => isFileName(value) || (typeof value === "string" && isInStore(value)),
         allowed:
             "backup:latest, backup:NAME, backup:TIME in UTC such as backup:2026-11-27T03:00:00Z, archive:latest, archive:TIME, archive:REVISION, archive:NAME, or the name of a file in the volume's root directory (1 to 128 characters of A-Z a-z 0-9 . _ -)",
-        defaultText: "none",
         description:
             "With `recoverFrom`, restore a backup (`backup:latest`, `backup:TIME`, `backup:NAME`), a point of the [continuous backups](docs/continuous-backups.md) (`archive:latest`, `archive:TIME`, `archive:REVISION`, `archive:NAME`) or a snapshot file on that member's volume instead of using its data. Unset it together with `recoverFrom`",
         details:
@@ -39,7 +37,6 @@ export const RECOVERY = {
         kind: "text",
         check: isConfirmation,
         allowed: "BACKUP-NAME@CLUSTER-ID, as pulumi up prints it when a restore is requested on a serving cluster",
-        defaultText: "none",
         description:
             "Confirms that a serving cluster is rolled back to the backup that `recoverSnapshot` selects. `pulumi up` prints the value, which works once",
         details: "The value names the backup and the cluster ID. Without it, `pulumi up` changes nothing",
@@ -51,7 +48,6 @@ export const RECOVERY = {
         kind: "text",
         check: isText(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, 64),
         allowed: "any value not used before, such as a date: 1 to 64 characters of A-Z a-z 0-9 . _ -",
-        defaultText: "none",
         description: "Any new value, such as a date. Confirms that all volumes were rolled back on purpose",
         details:
             "Writes after the volume snapshots were taken are lost. A value that was already set when a member was fenced has no effect. It is not needed while the cluster has a quorum, because a rolled-back member is then replaced",
@@ -62,7 +58,6 @@ export const RECOVERY = {
         kind: "text",
         check: isText(/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/, 36),
         allowed: "the UID that pulumi up prints when it refuses to start an empty cluster",
-        defaultText: "none",
         description:
             "Confirms that a stack which has lost its namespace or all its state starts again without data. `pulumi up` prints the value, which works once",
         examples: ["0b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8", "1b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8"],
@@ -72,7 +67,6 @@ export const RECOVERY = {
         kind: "text",
         check: isText(/^\d-[0-9a-f]{8}(,\d-[0-9a-f]{8})*$/, 128),
         allowed: "the list that pulumi up prints when it finds the volumes of a destroyed stack",
-        defaultText: "none",
         description:
             "Confirms that a new stack continues with the data that `pulumi destroy` has kept. `pulumi up` prints the value, which works only for those PVCs",
         examples: ["0-0b2c6f1e", "0-0b2c6f1e,1-7a5d2f90"],

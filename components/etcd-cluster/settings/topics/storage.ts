@@ -111,7 +111,6 @@ export const STORAGE = {
         plain: "decides whether the migration's Jobs are created",
         check: isText(/^[\w.@+-]+$/, 300),
         allowed: "SIZE@CLASS, as the preview prints it when the storage settings change",
-        defaultText: "none",
         description:
             "Confirms that the members give up their volumes for ones with the current storage settings. The preview prints the value. Unset it afterwards",
         details: "The StatefulSet is recreated without stopping its pods",

@@ -39,7 +39,6 @@ export const TLS = {
         kind: "text",
         check: isText(/^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/, 253),
         allowed: "the name of a Secret",
-        defaultText: "none",
         description: "With `tls: secret`: an existing Secret with `ca.crt`, `tls.crt` and `tls.key`",
         details: "Members load new contents without a restart",
         examples: ["etcd-tls", "from-vault"],
@@ -73,7 +72,6 @@ export const TLS = {
         spelling: hostName,
         allowed:
             "a list of up to 100 host names or IP addresses, without scheme or port; wildcards such as *.example.org are allowed",
-        defaultText: "none",
         option: ({ tlsExtraNames = [] }) => derive(tlsExtraNames, (names) => names.map((name) => name.toLowerCase())),
         description: "More host names and IP addresses for the members' certificate",
         details: "It requires `tls: generated` or `cert-manager`. A name may start with `*.`",

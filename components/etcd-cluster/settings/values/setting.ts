@@ -42,8 +42,8 @@ interface Fixed<K extends Key> {
 /** A default that depends on other arguments, or no default. */
 interface Derived {
     default?: undefined;
-    /** Describes the default in Markdown. */
-    defaultText: string;
+    /** Describes the default in Markdown, if there is one. */
+    defaultText?: string;
     /** Computes the option, with `derive` for an argument that may be an Output. Without it, the argument is passed through. */
     option?: (args: EtcdClusterArgs) => unknown;
     /** The value that means "not set" in Pulumi.yaml. Needed for an integer where 0 is valid, and for a list of objects. */
@@ -107,7 +107,7 @@ export const annotations = mapOf(() => ({ check: (value) => typeof value === "st
 export const STRING_MAP = "Record<string, pulumi.Input<string>>";
 
 const MAP_EXAMPLES: Record<string, string>[] = [{ "example.org/team": "platform" }, { "example.org/tier": "data" }];
-const MAP = { kind: "object", type: STRING_MAP, defaultText: "none", fallback: {}, examples: MAP_EXAMPLES } as const;
+const MAP = { kind: "object", type: STRING_MAP, fallback: {}, examples: MAP_EXAMPLES } as const;
 export const LABELS = { ...MAP, check: isLabels, spelling: labels, allowed: "a map of label names to label values" };
 export const ANNOTATIONS = {
     ...MAP,
@@ -126,7 +126,7 @@ export function objectSetting(
 ) {
     const problems = (value: unknown): Problem[] => (isRecord(value) ? find(value) : [{ key, value, allowed }]);
     const check: Check = (value) => problems(value).length === 0;
-    return { kind: "object", allowed, spelling, check, problems, defaultText: "none" } as const;
+    return { kind: "object", allowed, spelling, check, problems } as const;
 }
 
 /** Shared texts for `change`. */

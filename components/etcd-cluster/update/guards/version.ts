@@ -8,25 +8,15 @@ import { DEFAULT_IMAGES } from "../../settings/formats/default-images";
 import { input, resolved } from "../../settings/options";
 import type { Change, Guard } from "./guard";
 
-/** Versions from the component's inputs and outputs. Older stacks did not record them. */
-export interface Versions {
-    /** The version that all members run. Missing if the last `pulumi up` failed. */
-    running?: string;
-    /** The version of the last `pulumi up`. */
-    attempted?: string;
-    desired?: string;
-    /** `allowDowngrade` in this update and in the last one. */
-    allowDowngrade?: unknown;
-    allowedDowngrade?: unknown;
-    /** Whether the members' current scripts support downgrades. */
-    knownDowngrade?: unknown;
-}
-
 /** The first version that can convert its data to the format of the previous minor version. */
 const DOWNGRADES_FROM = "3.6.0";
 
-export function versionRefusals(versions: Versions): string[] {
-    const { running, attempted, desired, allowDowngrade, allowedDowngrade, knownDowngrade } = versions;
+/** Older stacks have recorded no versions. */
+function versionRefusals({ before, after, outputs }: Change): string[] {
+    // The version that all members run is missing if the last `pulumi up` failed.
+    const running = outputs.version as string | undefined;
+    const attempted = before.version as string | undefined;
+    const desired = after.version as string | undefined;
     const from = minorIndex(running ?? attempted);
     const to = minorIndex(desired);
     if (from === undefined || to === undefined || from === to) {
@@ -34,22 +24,18 @@ export function versionRefusals(versions: Versions): string[] {
     }
     if (running === undefined) {
         // Some members may still run the previous version, so only reverting to it is safe.
-        return to === from - 1 || (allowedDowngrade === true && to === from + 1)
+        return to === from - 1 || (before.allowDowngrade === true && to === from + 1)
             ? []
             : [
                   `  version cannot be changed from ${attempted} to ${desired}: the last pulumi up failed, so members may still run the version before ${attempted}. Finish the change to ${attempted} first, or revert to the previous minor version.`,
               ];
     }
     if (to === from - 1 && from >= minorIndex(DOWNGRADES_FROM)!) {
-        const format1Refusal = format1DowngradeRefusal(knownDowngrade, running, desired!);
-        if (allowDowngrade === true && format1Refusal !== undefined) {
-            return [format1Refusal];
-        }
-        return allowDowngrade === true
-            ? []
-            : [
-                  `  version cannot be changed from ${running} to ${desired}: this is a downgrade, and the members must convert their data first. To allow that, set allowDowngrade to true. See docs/operations.md, 'Downgrade etcd'.`,
-              ];
+        const refusal =
+            after.allowDowngrade === true
+                ? format1DowngradeRefusal(before.knownDowngrade, running, desired!)
+                : `  version cannot be changed from ${running} to ${desired}: this is a downgrade, and the members must convert their data first. To allow that, set allowDowngrade to true. See docs/operations.md, 'Downgrade etcd'.`;
+        return refusal === undefined ? [] : [refusal];
     }
     if (to < from) {
         return [
@@ -85,13 +71,5 @@ export const VERSION_GUARD: Guard = {
                 : input(options, "version"),
         allowDowngrade: resolved(options, ["allowDowngrade"], ({ allowDowngrade }) => allowDowngrade || undefined),
     }),
-    refusals: ({ before, after, outputs }) =>
-        versionRefusals({
-            running: outputs.version as string | undefined,
-            attempted: before.version as string | undefined,
-            desired: after.version as string | undefined,
-            allowDowngrade: after.allowDowngrade,
-            allowedDowngrade: before.allowDowngrade,
-            knownDowngrade: before.knownDowngrade,
-        }),
+    refusals: versionRefusals,
 };
