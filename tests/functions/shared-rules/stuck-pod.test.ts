@@ -5,7 +5,7 @@ import type { CoreV1Event, V1ContainerStatus, V1Pod } from "@kubernetes/client-n
 
 import type { Code } from "../../../cli/cluster/reason";
 import type { Member } from "../../../cli/cluster/view";
-import { CAUSES, LESSER } from "../../../cli/doctor/advice";
+import { CAUSES, LESSER_CAUSES } from "../../../cli/doctor/advice";
 import { explainMember } from "../../../cli/doctor/members";
 import { Shell } from "../../support/shell/functions";
 import { member, view } from "../../support/unit/cli-view";
@@ -73,7 +73,7 @@ function findingOfDoctor({ waiting, ended, unschedulable, refusal }: Evidence): 
 describe("a Job and the doctor find the cause of a pod with", () => {
     for (const [evidence, kind, code] of CASES) {
         it(JSON.stringify(evidence), () => {
-            const [id] = { ...CAUSES, ...LESSER }[code];
+            const [id] = { ...CAUSES, ...LESSER_CAUSES }[code];
             assert.deepEqual([kindInJob(evidence), findingOfDoctor(evidence)], [kind, id]);
         });
     }

@@ -38,6 +38,7 @@ function accepted(procedure: Procedure, start: Settings): Settings[] {
                 after,
                 succeeded: true,
                 outputs: {},
+                kubectl: "",
                 cleanup: "",
             };
             assert.deepEqual(guard.refusals(change), [], JSON.stringify(change));

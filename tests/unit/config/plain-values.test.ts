@@ -50,8 +50,8 @@ describe("an argument that must be plain", () => {
                 );
             }
             const lastWords = reason.split(";")[0]!.split(" ").slice(-3).join(" ");
-            const docstring = NODES.get(pattern)!.description!.replaceAll("`", "");
-            assert.match(docstring, new RegExp(`Outputs?, .*(because|which) .*${lastWords}\\.`));
+            const docstring = NODES.get(pattern)!.description!.replaceAll("\n", " ").replaceAll("`", "");
+            assert.match(docstring, new RegExp(`Outputs?, .*(because|which) .*${lastWords}[.;]`));
         });
     }
 
