@@ -4,11 +4,11 @@ import { execFileSync } from "child_process";
 
 import { buildSync } from "esbuild";
 
-import { isKnown, rawInput, unknownOutput } from "../../components/etcd-cluster/util/sdk-internals";
 import { CHECKOUT } from "../../tools/support/paths";
 
 const PROGRAM = `
 import * as pulumi from "@pulumi/pulumi";
+import { isKnown, rawInput, unknownOutput } from "./components/etcd-cluster/util/sdk-internals";
 
 void (async () => {
     await pulumi.runtime.setMocks({ call: () => ({}), newResource: ({ inputs }) => ({ id: "id", state: inputs }) }, "p", "s", true);

@@ -63,7 +63,8 @@ describe("the packages", () => {
 
     describe("the npm package", () => {
         it("declares every package that the command, the component and the policy pack import", () => {
-            const declared = { ...root.dependencies, ...root.peerDependencies };
+            // The program that init writes imports the package itself.
+            const declared = { ...root.dependencies, ...root.peerDependencies, "etcd-cluster": "" };
             assert.deepEqual(missingFrom(declared, importsOf("archiver", "cli", "components", "stacks")), []);
         });
 

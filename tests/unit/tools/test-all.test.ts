@@ -169,7 +169,8 @@ describe("test:all", function () {
                 (file) => fs.readFileSync(path.join(CHECKOUT, file), "utf8").match(/(?<=process\.env\.)\w+/g) ?? [],
             );
         // The runner or the tests set these, or they only select tests or add output.
-        const neutral = /^(PATH|KUBECONFIG|WORK_DIR|RESULTS_KEY|PULUMI_.*|INTERRUPTIONS.*|MONITORING_CURVES)$/;
+        const neutral =
+            /^(PATH|KUBECONFIG|WORK_DIR|SECRETS_DIR|RESULTS_KEY|PULUMI_.*|INTERRUPTIONS.*|MONITORING_CURVES)$/;
         assert.ok(read.includes("ARCHIVE_SEEDS"));
         assert.deepEqual(
             read.filter((name) => !SWITCHES.test(name) && !neutral.test(name)),
