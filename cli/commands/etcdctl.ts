@@ -25,7 +25,7 @@ export function readsInput(args: string[]): boolean {
     const options = args.slice(0, end);
     const takesValue = (word = "") => /^(--|-.$)/.test(word) && !SWITCH.test(word);
     const operands = options.filter((word, index) => !word.startsWith("-") && !takesValue(options[index - 1]));
-    const [command, ...rest] = [...operands, ...args.slice(end + 1)];
+    const [command, ...rest] = operands.concat(args.slice(end + 1));
     const line = options.join(" ");
     const asksPassword = /(^| )--user[ =][^: ]+( |$)/.test(line) && !/(^| )--password[ =]/.test(line);
     const isInteractive = options.some((word) => /^(-i|--interactive(=.*)?)$/.test(word));

@@ -1,5 +1,3 @@
-import type * as pulumi from "@pulumi/pulumi";
-
 /** The kind of token that a client gets when it logs in with a password. */
 export const EtcdAuthTokenType = {
     /** Kept in the members' memory. It stays valid while it is used, and a member forgets it when it restarts. */

@@ -1,5 +1,3 @@
-import type * as pulumi from "@pulumi/pulumi";
-
 /** The source of the TLS certificates. */
 export const EtcdTls = {
     /** Plain HTTP. */
