@@ -70,7 +70,8 @@ module.exports = {
         ]),
 
         forbid("cli-uses-its-entry-point", { path: "^cli/" }, { path: `^${COMPONENT}(?!for-cli\\.ts)` }),
-        forbid("stacks-use-their-entry-point", { path: "^stacks/" }, { path: `^${COMPONENT}(?!for-stacks\\.ts)` }),
+        // The files of stacks/ that the command loads must not load the SDK, so they use the command's entry point.
+        forbid("stacks-use-an-entry-point", { path: "^stacks/" }, { path: `^${COMPONENT}(?!for-(stacks|cli)\\.ts)` }),
         forbid(
             "settings-load-no-sdk",
             { path: `^${COMPONENT}(settings/|names\\.ts|for-cli\\.ts|util/unresolved\\.ts)` },

@@ -9,7 +9,7 @@ import * as path from "path";
 import { createHash, X509Certificate } from "crypto";
 import { isIPv6 } from "net";
 
-import type { ProviderSettings } from "../components/etcd-cluster/for-stacks";
+import { isInline, type ProviderSettings } from "../components/etcd-cluster/for-cli";
 import { parseYaml } from "./yaml";
 
 export interface Target {
@@ -64,13 +64,10 @@ export function readKubeconfig(
     };
 }
 
-/** The provider accepts a kubeconfig's content as well as its path. */
-export const isContent = (kubeconfig: string): boolean => /[\n{]/.test(kubeconfig);
-
 /** The parsed kubeconfigs, with absolute paths. Unreadable files are skipped. */
 function readKubeconfigFiles({ kubeconfig }: ProviderSettings, env: NodeJS.ProcessEnv): Kubeconfig[] {
     const given = kubeconfig ?? env.KUBECONFIG;
-    if (given && isContent(given)) {
+    if (given && isInline(given)) {
         return tryParse(() => given, process.cwd());
     }
     const files = given ? given.split(path.delimiter) : [defaultKubeconfig(env)];

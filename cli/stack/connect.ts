@@ -1,8 +1,7 @@
 /** Connects to the cluster that a Pulumi stack has created. */
 import type { V1ConfigMap } from "@kubernetes/client-node";
 
-import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
-import { isContent } from "../../stacks/kubeconfig";
+import { isInline, REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import type { Cluster, Selection, StackRoute } from "../cluster/cluster";
 import { findCluster } from "../cluster/select";
 import { NoCluster } from "../support/errors";
@@ -39,7 +38,7 @@ export function connectThrough(
     place: Pick<Location, "name" | "namespace"> = location,
 ): Promise<Cluster> {
     const access = chooseAccess(location, selection);
-    const holdsKubeconfig = selection.kubeconfig === undefined && isContent(access.kubeconfig ?? "");
+    const holdsKubeconfig = selection.kubeconfig === undefined && isInline(access.kubeconfig ?? "");
     const kubeconfig = holdsKubeconfig ? createPrivateFile(access.kubeconfig!) : access.kubeconfig;
     const { stack, name, namespace } = location;
     const route: StackRoute = {

@@ -1,10 +1,9 @@
 /** Points kubectl at the Kubernetes cluster of a stack's provider. */
 import * as fs from "fs";
-import * as os from "os";
 import * as path from "path";
 
-import type { ProviderSettings } from "../../components/etcd-cluster/for-cli";
-import { isContent, targetOf, type Target } from "../../stacks/kubeconfig";
+import { expandHome, isInline, type ProviderSettings } from "../../components/etcd-cluster/for-cli";
+import { targetOf, type Target } from "../../stacks/kubeconfig";
 import type { Selection } from "../cluster/cluster";
 import { Refusal } from "../support/errors";
 import { quoted } from "../support/output";
@@ -20,10 +19,10 @@ const isSame = (one?: Target, other?: Target): boolean => one?.id === other?.id 
  * files or belong to another machine. The environment then supplies the kubeconfig, as it does in the next update.
  */
 function resolveProvider({ provider, stack }: Location): ProviderSettings {
-    if (provider.kubeconfig === undefined || isContent(provider.kubeconfig)) {
+    if (provider.kubeconfig === undefined || isInline(provider.kubeconfig)) {
         return provider;
     }
-    const file = path.resolve(stack.project?.directory ?? ".", provider.kubeconfig.replace(/^~(?=\/)/, os.homedir()));
+    const file = path.resolve(stack.project?.directory ?? ".", expandHome(provider.kubeconfig));
     return { ...provider, kubeconfig: fs.existsSync(file) ? file : undefined };
 }
 

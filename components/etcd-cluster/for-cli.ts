@@ -21,5 +21,6 @@ export { canonicalSize, parseQuantity } from "./settings/values/quantity";
 export { choice, folded, size } from "./settings/values/scalar-spelling";
 export type { PlainArgs } from "./settings/values/setting";
 export type { ProviderSettings } from "./update/api/provider-settings";
+export { expandHome, isInline } from "./util/kubeconfig";
 export { selects } from "./util/label-selector";
 export { quoted } from "./util/quoted";

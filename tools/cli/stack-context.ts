@@ -7,7 +7,8 @@ import * as os from "os";
 import * as path from "path";
 
 import type { ProviderSettings } from "../../components/etcd-cluster/update/api/provider-settings";
-import { isContent, readKubeconfig, targetOf } from "../../stacks/kubeconfig";
+import { isInline } from "../../components/etcd-cluster/util/kubeconfig";
+import { readKubeconfig, targetOf } from "../../stacks/kubeconfig";
 import { CHECKOUT } from "../support/paths";
 import type { SelectedStack } from "./selected-stack";
 import { defaultKubeconfig } from "./target";
@@ -52,7 +53,7 @@ export function contextOf(stack: SelectedStack, requested?: string): { settings:
 
 /** Resolves a path as the provider does, which runs in the checkout and expands `~`. */
 function resolved(kubeconfig: string | undefined): string | undefined {
-    if (!kubeconfig || isContent(kubeconfig)) {
+    if (!kubeconfig || isInline(kubeconfig)) {
         return kubeconfig;
     }
     const files = kubeconfig.replace(/^~(?=\/)/, os.homedir()).split(path.delimiter);
@@ -70,7 +71,7 @@ export function kubeconfigFor({ context, kubeconfig, cluster }: ProviderSettings
         return path.join(directory, name);
     };
     const given = kubeconfig ?? defaultKubeconfig();
-    const files = isContent(given) ? [write("kubeconfig.yaml", given)] : given.split(path.delimiter);
+    const files = isInline(given) ? [write("kubeconfig.yaml", given)] : given.split(path.delimiter);
     const named = readKubeconfig({ kubeconfig: given })?.contexts.find(({ name }) => name === context);
     const contexts = cluster ? [{ name: context, context: { ...named?.context, cluster } }] : undefined;
     const selection = { apiVersion: "v1", kind: "Config", "current-context": context, contexts };

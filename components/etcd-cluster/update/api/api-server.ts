@@ -18,8 +18,9 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { selectorOf } from "../../names";
+import { isInline } from "../../util/kubeconfig";
 import { loadClientLibrary } from "./client-library";
-import { isInline, type ProviderSettings } from "./provider-settings";
+import type { ProviderSettings } from "./provider-settings";
 import { proxyFor } from "./proxy";
 
 /** The clients of one API server, with the provider's settings for the commands that messages print. */

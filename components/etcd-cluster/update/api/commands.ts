@@ -1,9 +1,10 @@
 /** The kubectl commands that messages print. */
 import * as pulumi from "@pulumi/pulumi";
 
+import { isInline } from "../../util/kubeconfig";
 import { quoted } from "../../util/quoted";
 import type { ApiServer, ObjectReference } from "./api-server";
-import { isInline, type ProviderSettings } from "./provider-settings";
+import type { ProviderSettings } from "./provider-settings";
 
 /**
  * How a printed kubectl command starts, so that it reaches the provider's cluster whatever the shell selects. kubectl cannot read a

@@ -1,7 +1,7 @@
 /** Finds out which Kubernetes cluster a provider talks to. */
 import * as pulumi from "@pulumi/pulumi";
-import * as os from "os";
 
+import { expandHome } from "../../util/kubeconfig";
 import { rawInput } from "../../util/sdk-internals";
 
 /** The provider's settings that select a cluster. The environment supplies the rest. */
@@ -12,16 +12,12 @@ export interface ProviderSettings {
     cluster?: string;
 }
 
-/** Whether the setting holds the contents of a kubeconfig, and not a path. */
-export const isInline = (kubeconfig: string): boolean => /[\n{]/.test(kubeconfig);
-
 const KEYS = ["context", "kubeconfig", "cluster", "namespace", "renderYamlToDirectory"] as const;
 type Values = Partial<Record<(typeof KEYS)[number], string>>;
 
 const selecting = ({ context, kubeconfig, cluster }: Values): ProviderSettings => ({
     context: context || undefined,
-    // The provider expands `~` too.
-    kubeconfig: kubeconfig?.replace(/^~(?=\/)/, os.homedir()) || undefined,
+    kubeconfig: kubeconfig ? expandHome(kubeconfig) : undefined,
     cluster: cluster || undefined,
 });
 
