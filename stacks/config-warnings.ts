@@ -4,7 +4,7 @@ import * as fs from "fs";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../components";
-import { KEYS } from "../components/etcd-cluster/for-stacks";
+import { attempt, KEYS } from "../components/etcd-cluster/for-stacks";
 import { Project } from "./project";
 import { conversionWarnings } from "./yaml-conversions";
 
@@ -17,9 +17,11 @@ export function warnAboutConfig(namespace: string, args: EtcdClusterArgs, ownKey
         (key) => !ownKeys.some((own) => key === `${project}:${own}`),
     );
     const file = Project.find()?.configFile(pulumi.getStack());
+    // The file may be missing, because a stack can keep its configuration elsewhere.
+    const source = file && attempt(() => fs.readFileSync(file, "utf8"));
     const warnings = [
         ...prefixWarnings(keys, namespace, project),
-        ...conversionWarnings(file === undefined ? "" : readIfPossible(file), namespace, args),
+        ...conversionWarnings(source ?? "", namespace, args),
     ];
     warnings.forEach((warning) => void pulumi.log.warn(warning));
 }
@@ -35,13 +37,4 @@ export function prefixWarnings(keys: string[], namespace: string, project = name
         const otherwise = prefix === project ? "list it in ownKeys" : "remove it";
         return `${fullKey} is ignored, because settings have the prefix ${namespace}. Rename it to ${namespace}:${key}, or ${otherwise}.`;
     });
-}
-
-/** Returns "" for an unreadable file, because the stack may keep its configuration elsewhere. */
-function readIfPossible(file: string): string {
-    try {
-        return fs.readFileSync(file, "utf8");
-    } catch {
-        return "";
-    }
 }

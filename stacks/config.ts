@@ -5,7 +5,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../components";
-import { EACH_SETTING, integer, normalized, type AnySetting } from "../components/etcd-cluster/for-stacks";
+import { attempt, EACH_SETTING, integer, normalized, type AnySetting } from "../components/etcd-cluster/for-stacks";
 import { warnAboutConfig } from "./config-warnings";
 
 const SETTINGS = new Map<string, AnySetting>(EACH_SETTING);
@@ -52,10 +52,6 @@ function valueOf(text: string, setting?: AnySetting): unknown {
 
 /** The engine passes lists and maps as JSON. Any other text may be a single item of a list. */
 function structure(text: string): unknown {
-    try {
-        const value = /^\s*[[{]/.test(text) ? (JSON.parse(text) as object) : text;
-        return Object.keys(value).length === 0 ? undefined : value;
-    } catch {
-        return text;
-    }
+    const value = /^\s*[[{]/.test(text) ? (attempt(() => JSON.parse(text) as object) ?? text) : text;
+    return Object.keys(value).length === 0 ? undefined : value;
 }

@@ -9,7 +9,7 @@ import * as path from "path";
 import { createHash, X509Certificate } from "crypto";
 import { isIPv6 } from "net";
 
-import { isInline, type ProviderSettings } from "../components/etcd-cluster/for-cli";
+import { attempt, isInline, type ProviderSettings } from "../components/etcd-cluster/for-cli";
 import { parseYaml } from "./yaml";
 
 export interface Target {
@@ -82,12 +82,7 @@ function defaultKubeconfig({ HOME }: NodeJS.ProcessEnv): string {
 
 /** Returns no kubeconfig if it is malformed or `read` throws, as for a missing file or a directory. */
 function tryParse(read: () => string, directory: string): Kubeconfig[] {
-    let config: Kubeconfig | null;
-    try {
-        config = parseYaml(read()) as Kubeconfig | null;
-    } catch {
-        return [];
-    }
+    const config = attempt(() => parseYaml(read()) as Kubeconfig | null);
     config?.clusters?.forEach(({ cluster }) => resolvePaths(cluster, directory));
     config?.users?.forEach(({ user }) => resolvePaths(user, directory));
     return config ? [config] : [];
@@ -131,15 +126,9 @@ function identify(server: string, authority: string | undefined): { server: stri
 /** Hashes a CA bundle, independent of the order and formatting of its certificates. */
 function fingerprint(pem: string): string {
     const blocks = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
-    const certificates = blocks.map(certificateFingerprint).sort();
+    const certificates = blocks
+        .map((block) => attempt(() => new X509Certificate(block).fingerprint256) ?? block)
+        .sort();
     const text = certificates.length > 0 ? certificates.join() : pem.trim();
     return createHash("sha256").update(text).digest("hex").slice(0, 16);
-}
-
-function certificateFingerprint(block: string): string {
-    try {
-        return new X509Certificate(block).fingerprint256;
-    } catch {
-        return block;
-    }
 }

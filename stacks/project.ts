@@ -3,6 +3,7 @@ import * as fs from "fs";
 import * as path from "path";
 import { isDeepStrictEqual } from "util";
 
+import { attempt } from "../components/etcd-cluster/for-cli";
 import { parseYaml } from "./yaml";
 
 interface ProjectFile {
@@ -14,13 +15,7 @@ interface ProjectFile {
 const EXTENSIONS = ["yaml", "yml", "json"];
 
 /** Treats a missing or malformed file as empty, because Pulumi itself reports a malformed one. */
-function readFile(file: string): ProjectFile {
-    try {
-        return parseYaml(fs.readFileSync(file, "utf8")) ?? {};
-    } catch {
-        return {};
-    }
-}
+const readFile = (file: string): ProjectFile => attempt(() => parseYaml(fs.readFileSync(file, "utf8"))) ?? {};
 
 export class Project {
     readonly directory: string;

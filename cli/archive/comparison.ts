@@ -4,6 +4,7 @@ import { createInterface } from "readline";
 import { pipeline } from "stream/promises";
 
 import type { Difference } from "../../archiver/protocol";
+import { attempt } from "../../components/etcd-cluster/for-cli";
 import { UsageError } from "../support/errors";
 
 export const saveDifferences = (differences: AsyncIterable<Difference>, file: string): Promise<void> =>
@@ -38,13 +39,9 @@ export async function* readUndoFile(file: string, prefix: string): AsyncGenerato
 }
 
 function parse(line: string, file: string): Difference {
-    try {
-        const difference = JSON.parse(line.trim()) as Difference;
-        if (typeof difference.key === "string" && typeof (difference.past ?? difference.current) === "string") {
-            return difference;
-        }
-    } catch {
-        // Invalid JSON gets the error below.
+    const difference = attempt(() => JSON.parse(line.trim()) as Difference | null);
+    if (typeof difference?.key === "string" && typeof (difference.past ?? difference.current) === "string") {
+        return difference;
     }
     throw new UsageError(`${file} is not a file that restore --prefix has saved.`);
 }

@@ -1,6 +1,8 @@
 /** What a member's pod knows about itself. Reading it needs neither a login nor a quorum, and changes nothing. */
 import { X509Certificate } from "crypto";
 
+import { attempt } from "../../components/etcd-cluster/for-cli";
+
 export const DATA_ROOT = "/var/run/etcd";
 /** etcd's WAL needs this much of the volume; scripts/lib/snapshot.sh has the same figure. */
 export const RESERVE_BYTES = 144 * 2 ** 20;
@@ -77,8 +79,9 @@ export function parseReport(text: string): PodReport {
     const number = (key: string) => Number(value(key) ?? 0);
     const label = (key: string) => lines.find((line) => line.startsWith(`${key}{`))?.split('"')[1];
     const id = label("etcd_server_id");
+    // A damaged certificate must not hide the rest of the report.
     const [own, ...others] = (text.match(/-----BEGIN CERTIFICATE-----[^]*?-----END CERTIFICATE-----/g) ?? []).map(
-        parseCertificate,
+        (block) => attempt(() => new X509Certificate(block)),
     );
     // A bundle may also hold an expired copy of the issuing CA.
     const issuers = others.filter((each) => each && own?.checkIssued(each)).map((each) => new Date(each!.validTo));
@@ -115,13 +118,4 @@ export function parseReport(text: string): PodReport {
         caEnds: issuers.sort((a, b) => +b - +a)[0],
         time: number("time"),
     };
-}
-
-/** Returns undefined for a damaged certificate, which must not hide the rest of the report. */
-function parseCertificate(certificate: string): X509Certificate | undefined {
-    try {
-        return new X509Certificate(certificate);
-    } catch {
-        return undefined;
-    }
 }

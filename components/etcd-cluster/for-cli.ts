@@ -21,6 +21,7 @@ export { canonicalSize, parseQuantity } from "./settings/values/quantity";
 export { choice, folded, size } from "./settings/values/scalar-spelling";
 export type { PlainArgs } from "./settings/values/setting";
 export type { ProviderSettings } from "./update/api/provider-settings";
+export { attempt } from "./util/attempt";
 export { expandHome, isInline } from "./util/kubeconfig";
 export { selects } from "./util/label-selector";
 export { quoted } from "./util/quoted";

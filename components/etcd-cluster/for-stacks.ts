@@ -13,6 +13,7 @@ export { explicitProviderOf, providerSettingsOf, type ProviderSettings } from ".
 export { throwIfAny } from "./update/arguments/awaited";
 export { withHooks } from "./update/engine/extension";
 export { reportIgnoredRestart } from "./update/preflight/kubectl-rollout";
+export { attempt } from "./util/attempt";
 export { known } from "./util/awaiting";
 export { resourceHook } from "./util/hooks";
 export { omitUndefined } from "./util/omit-undefined";

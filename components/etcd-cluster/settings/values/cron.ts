@@ -1,4 +1,5 @@
 /** Parses CronJob schedules, so that a bad one fails at preview. The syntax is that of robfig/cron, which Kubernetes uses. */
+import { attempt } from "../../util/attempt";
 import { millisecondsIn } from "./durations";
 import { rewritten } from "./scalar-spelling";
 
@@ -117,13 +118,8 @@ export function nextRunOf(schedule: string, timeZone: string, now: Date, last: D
 }
 
 /** The canonical name of a time zone. Undefined if Node.js does not know the zone. */
-export function knownToIntl(timeZone: string): string | undefined {
-    try {
-        return new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone;
-    } catch {
-        return undefined;
-    }
-}
+export const knownToIntl = (timeZone: string): string | undefined =>
+    attempt(() => new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone);
 
 /** The runs from the day of `start` on, as minutes since 1970 on the schedule's own clock. */
 function* runsOf(schedule: string, start: number): Generator<number> {

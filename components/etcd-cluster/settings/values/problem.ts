@@ -1,4 +1,5 @@
 /** An invalid argument, and the error that lists all of them. */
+import { attempt } from "../../util/attempt";
 import { isUnresolved } from "../../util/unresolved";
 import { describeInvisible, printable } from "./characters";
 
@@ -40,13 +41,7 @@ function formatValue(value: unknown): string {
 
 const formatKey = (key: string) => (/^[\w.-]{1,100}$/.test(key) ? key : formatValue(key));
 
-function textOf(value: unknown): string {
-    try {
-        return JSON.stringify(value) ?? typeof value;
-    } catch {
-        // A circular reference or a BigInt.
-        return typeof value;
-    }
-}
+/** A circular reference or a BigInt has no JSON, so it is shown by its type. */
+const textOf = (value: unknown): string => attempt(() => JSON.stringify(value)) ?? typeof value;
 
 const countOf = (count: number) => (count === 1 ? "1 problem" : `${count} problems`);
