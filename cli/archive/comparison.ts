@@ -1,6 +1,7 @@
 /** The local file of `restore --prefix`: one line of JSON for each key that differs. */
 import * as fs from "fs";
 import { createInterface } from "readline";
+import { Readable } from "stream";
 import { pipeline } from "stream/promises";
 
 import type { Difference } from "../../archiver/protocol";
@@ -9,11 +10,7 @@ import { UsageError } from "../support/errors";
 
 export const saveDifferences = (differences: AsyncIterable<Difference>, file: string): Promise<void> =>
     pipeline(
-        async function* () {
-            for await (const difference of differences) {
-                yield `${JSON.stringify(difference)}\n`;
-            }
-        },
+        Readable.from(differences).map((difference) => `${JSON.stringify(difference)}\n`),
         fs.createWriteStream(file, { mode: 0o600, flush: true }),
     );
 

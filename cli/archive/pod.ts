@@ -1,6 +1,6 @@
 /** Reads the continuous backups through the archiver's pod, which can reach the store and runs while etcd is down. */
 import { createInterface } from "readline";
-import type { Readable } from "stream";
+import { Readable } from "stream";
 
 import type { V1Pod } from "@kubernetes/client-node";
 
@@ -72,13 +72,7 @@ export async function* query<T>(view: Objects, args: string[], input?: Readable)
     }
 }
 
-export async function all<T>(results: AsyncIterable<T>): Promise<T[]> {
-    const found: T[] = [];
-    for await (const each of results) {
-        found.push(each);
-    }
-    return found;
-}
+export const all = <T>(results: AsyncIterable<T>): Promise<T[]> => Readable.from(results).toArray();
 
 export const listWindows = (view: Objects): Promise<ListedWindow[]> => all(query<ListedWindow>(view, ["windows"]));
 

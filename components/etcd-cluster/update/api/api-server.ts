@@ -13,6 +13,7 @@ import type {
     KubernetesObjectApi,
     V1Job,
     V1Pod,
+    V1Status,
 } from "@kubernetes/client-node";
 import * as fs from "fs";
 import * as path from "path";
@@ -111,18 +112,13 @@ export async function listEvents({ core }: ApiServer, { metadata }: V1Job | V1Po
     return (await core.listNamespacedEvent({ namespace: metadata!.namespace!, fieldSelector })).items;
 }
 
-interface Status {
-    reason?: string;
-    message?: string;
-}
-
 /** The Status with which the API server rejects the request. Undefined if it succeeds, or fails in any other way. */
-export const rejectionOf = (request: Promise<unknown>): Promise<Status | undefined> =>
+export const rejectionOf = (request: Promise<unknown>): Promise<V1Status | undefined> =>
     tryRequest(
         request.then(
             () => undefined,
             ({ body }: { body?: unknown }) =>
-                (typeof body === "string" ? JSON.parse(body) : body) as Status | undefined,
+                (typeof body === "string" ? JSON.parse(body) : body) as V1Status | undefined,
         ),
     );
 

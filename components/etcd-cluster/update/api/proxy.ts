@@ -1,5 +1,7 @@
 /** Chooses the proxy for the API server as the provider does, by Go's rules. The client library ignores these variables. */
-import { BlockList, isIP } from "net";
+import { BlockList, isIPv4 } from "net";
+
+import { attempt } from "../../util/attempt";
 
 /** The proxy's URL, or undefined for a direct connection. */
 export function proxyFor(server: string, env: NodeJS.ProcessEnv = process.env): string | undefined {
@@ -24,17 +26,9 @@ function covers(entry: string, host: string): boolean {
     if (prefix === undefined) {
         return entry === "*" || entry === host || (entry !== "" && host.endsWith(entry.replace(/^(\*?\.)?/, ".")));
     }
-    const version = isIP(host);
-    if (
-        version === 0 ||
-        version !== isIP(network) ||
-        !/^\d+$/.test(prefix) ||
-        Number(prefix) > (version === 4 ? 32 : 128)
-    ) {
-        return false;
-    }
-    const family = version === 4 ? "ipv4" : "ipv6";
+    const family = isIPv4(host) ? "ipv4" : "ipv6";
     const range = new BlockList();
-    range.addSubnet(network, Number(prefix), family);
-    return range.check(host, family);
+    // The list stays empty if the range is malformed, or of the other family.
+    attempt(() => range.addSubnet(network, Number(prefix), family));
+    return /^\d+$/.test(prefix) && range.check(host, family);
 }
