@@ -17,8 +17,6 @@ const EVERY = /^@every ((?:\d{1,4}(?:\.\d{1,3})?[smh]){1,3})$/;
 /** The seconds in `@every 90m`. NaN for any other schedule. */
 const fixedInterval = (schedule: string): number => Math.floor(millisecondsIn(EVERY.exec(schedule)?.[1] ?? "") / 1000);
 
-const isWildcard = (span: string): boolean => span === "*" || span === "?";
-
 export const CRON_SCHEDULE =
     "a cron schedule of five fields (minute, hour, day of month, month, day of week) such as 0 * * * *, or @hourly, @daily, @weekly or @monthly";
 
@@ -35,17 +33,16 @@ export function isCronSchedule(value: unknown): boolean {
 }
 
 const isField = (field: string, range: (typeof FIELDS)[number]) =>
-    field.split(",").every((part) => isPart(part, range));
+    field.split(",").every((part) => numbersIn(part, range).length > 0);
 
-/** A wildcard, a number or a range such as 1-5. Each may have a step. */
-function isPart(part: string, [min, max, names]: (typeof FIELDS)[number]): boolean {
-    const [, span = ""] = /^([^/]+)(?:\/0?[1-9]\d{0,3})?$/.exec(part) ?? [];
-    if (isWildcard(span)) {
-        return true;
-    }
-    const ends = span.split("-").map((end) => numberOf(end, min, names));
-    const [low = NaN, high = low] = ends;
-    return ends.length <= 2 && low >= min && high <= max && low <= high;
+/** The numbers that a wildcard, a number or a range such as 1-5 matches. Each may have a step. An invalid part matches none. */
+function numbersIn(part: string, [min, max, names]: (typeof FIELDS)[number]): number[] {
+    const [, span = "", step] = /^([^/]+)(?:\/(0?[1-9]\d{0,3}))?$/.exec(part) ?? [];
+    const ends = span === "*" || span === "?" ? [min, max] : span.split("-").map((end) => numberOf(end, min, names));
+    // 5/10 means 5-59/10.
+    const [low = NaN, high = step === undefined ? low : max] = ends;
+    const length = ends.length <= 2 && low >= min && high <= max ? high - low + 1 : 0;
+    return Array.from({ length }, (_, index) => low + index).filter((each) => (each - low) % Number(step ?? 1) === 0);
 }
 
 function numberOf(text: string, min: number, names: string[]): number {
@@ -139,17 +136,8 @@ function* runsOf(schedule: string, start: number): Generator<number> {
 }
 
 /** The numbers that a field matches, in ascending order. */
-function numbersOf(field: string, [min, max, names]: (typeof FIELDS)[number]): number[] {
-    const chosen = field.split(",").flatMap((part) => {
-        const [span = "", step] = part.split("/");
-        // 5/10 means 5-59/10.
-        const [low = min, high = step === undefined ? low : max] = isWildcard(span)
-            ? [min, max]
-            : span.split("-").map((end) => numberOf(end, min, names));
-        return Array.from({ length: high - low + 1 }, (_, index) => low + index).filter(
-            (each) => (each - low) % Number(step ?? 1) === 0,
-        );
-    });
+function numbersOf(field: string, range: (typeof FIELDS)[number]): number[] {
+    const chosen = field.split(",").flatMap((part) => numbersIn(part, range));
     return [...new Set(chosen)].sort((a, b) => a - b);
 }
 
