@@ -6,47 +6,37 @@
 import { namesOf, PVC_TEMPLATE, selectorOf } from "../../names";
 
 /** Checks the cluster-state ConfigMap and every PVC. scripts/member/bootstrap/report.sh writes the reports. */
-const EMPTY_CHECK = [
+const emptyCheck = (name: string): string[] => [
     `check_empty() {`,
-    `  state=$(k get configmap CONFIGMAP --output 'jsonpath={.data}')`,
+    `  state=$(k get configmap ${namesOf(name).clusterState} --output 'jsonpath={.data}')`,
     `  case $state in *'"formed"'* | *'":"data '* | *'":"foreign '*) echo "Stopped: this cluster has or had data: $state"; exit 1 ;; esac`,
-    `  claims=$(k get persistentvolumeclaims --selector LABELS --output 'jsonpath={range .items[*]}{.metadata.name},{.status.phase}{"\\n"}{end}')`,
+    `  claims=$(k get persistentvolumeclaims --selector ${selectorOf(name)} --output 'jsonpath={range .items[*]}{.metadata.name},{.status.phase}{"\\n"}{end}')`,
     // Read line by line, because zsh does not split words.
     `  printf '%s\\n' "$claims" | while read -r claim; do`,
     `    [ -n "$claim" ] || continue`,
-    `    number=\${claim#CLAIM-} number=\${number%,*}`,
+    `    number=\${claim#${PVC_TEMPLATE}-${namesOf(name).statefulSet}-} number=\${number%,*}`,
     `    case $claim$state in *,Pending* | *"\\"member-$number\\":\\"empty "* | *"\\"member-$number\\":\\"started "*) ;;`,
     `      *) echo "Stopped: $claim may hold data. No pod has reported it as empty."; exit 1 ;; esac`,
     `  done`,
     `}`,
 ];
 
-const COMMANDS = [
-    `( set -eu`,
-    `k() { KUBECTL "$@"; }`,
-    ...EMPTY_CHECK,
-    `check_empty`,
-    `k scale statefulset SET --replicas 0 || test -z "$(k get statefulset SET --ignore-not-found --output name)"`,
-    `k wait pod --selector LABELS --for delete --timeout 300s`,
-    `check_empty`,
-    // With --target-dependents, Pulumi would also destroy the applications that use the cluster's outputs.
-    `pulumi destroy --target 'URN' $(pulumi stack export | awk -F '"' -v parent='URN' '$2 == "urn" { urn = $4 } $2 == "parent" && $4 == parent { print "--target=" urn }')`,
-    `k delete persistentvolumeclaim --selector LABELS`,
-    `)`,
-];
-
 /** `name` is that of the failed update, and `kubectl` selects its cluster and namespace. `urn` limits the destroy to this component. */
 export function cleanupInstructions(name: string, kubectl: string, urn: string): string {
-    const { clusterState, statefulSet } = namesOf(name);
-    const placeholders: Record<string, string> = {
-        KUBECTL: kubectl,
-        URN: urn,
-        CONFIGMAP: clusterState,
-        SET: statefulSet,
-        LABELS: selectorOf(name),
-        CLAIM: `${PVC_TEMPLATE}-${statefulSet}`,
-    };
-    const lines = COMMANDS.map((line) => line.replace(/\b[A-Z]{3,}\b/g, (word) => placeholders[word] ?? word));
+    const { statefulSet } = namesOf(name);
+    const lines = [
+        `( set -eu`,
+        `k() { ${kubectl} "$@"; }`,
+        ...emptyCheck(name),
+        `check_empty`,
+        `k scale statefulset ${statefulSet} --replicas 0 || test -z "$(k get statefulset ${statefulSet} --ignore-not-found --output name)"`,
+        `k wait pod --selector ${selectorOf(name)} --for delete --timeout 300s`,
+        `check_empty`,
+        // With --target-dependents, Pulumi would also destroy the applications that use the cluster's outputs.
+        `pulumi destroy --target '${urn}' $(pulumi stack export | awk -F '"' -v parent='${urn}' '$2 == "urn" { urn = $4 } $2 == "parent" && $4 == parent { print "--target=" urn }')`,
+        `k delete persistentvolumeclaim --selector ${selectorOf(name)}`,
+        `)`,
+    ];
     return [
         "  The last pulumi up failed. If none has ever succeeded, no member was ever Ready, and you can delete this cluster and its PVCs. The commands below delete nothing unless they can verify that there is no data. Run them, then run pulumi up. See docs/troubleshooting.md, 'The first pulumi up failed'.",
         ...lines.map((line) => `    ${line}`),

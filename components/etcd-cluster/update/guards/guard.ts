@@ -17,6 +17,9 @@ export interface Change {
     cleanup: string;
 }
 
+/** A recorded value in a message. */
+export const shown = (value: unknown): string => JSON.stringify(value) ?? "the default";
+
 export interface Guard {
     /** The inputs that this guard compares. Settings with a `refusal` are recorded anyway, unless this overrides them. */
     record?(options: Options, args: EtcdClusterArgs): Recorded;
@@ -24,6 +27,4 @@ export interface Guard {
     permits?(change: Change): Key[];
     refusals(change: Change): string[];
     warnings?(change: Change): (string | undefined)[];
-    /** This guard's refusals show that the cluster has run, so they come without the cleanup commands. */
-    concernsRunningCluster?: true;
 }

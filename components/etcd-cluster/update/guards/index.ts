@@ -4,6 +4,7 @@
  * old and new values before anything is changed.
  */
 import * as pulumi from "@pulumi/pulumi";
+import { isDeepStrictEqual } from "util";
 
 import type { Context, Recorded } from "../../resources/shared/context";
 import { FORMAT_2_INPUTS } from "../../resources/shared/format-1";
@@ -20,20 +21,14 @@ import { providerSettingsOf, type ProviderSettings } from "../api/provider-setti
 import type { Extension } from "../engine/extension";
 import { FORMAT_INPUT } from "../engine/history";
 import { cleanupInstructions } from "./failed-first-update";
-import type { Change, Guard } from "./guard";
-import { ROTATION_GUARD } from "./password-rotation";
+import { shown, type Change, type Guard } from "./guard";
+import { rotationRefusals } from "./password-rotation";
 import { PASSWORD_GUARD } from "./password-source";
 import { STORAGE_GUARD } from "./storage";
 import { TLS_GUARD } from "./tls";
 import { VERSION_GUARD } from "./version";
 
-/** Only the cluster knows whether `joinExisting` may be removed, so ../preflight/old-members.ts compares this input. */
-const JOIN_GUARD: Guard = {
-    record: (options) => ({ isJoining: isJoining(options) }),
-    refusals: () => [],
-};
-
-const GUARDS: Guard[] = [ROTATION_GUARD, VERSION_GUARD, TLS_GUARD, STORAGE_GUARD, PASSWORD_GUARD, JOIN_GUARD];
+const GUARDS: Guard[] = [VERSION_GUARD, TLS_GUARD, STORAGE_GUARD, PASSWORD_GUARD];
 
 const IMMUTABLE = EACH_SETTING.filter(([, { refusal }]) => refusal !== undefined);
 
@@ -53,31 +48,22 @@ export function frozenInputs(
     return Object.assign(
         { problems, ...immutable, ...FORMAT_2_INPUTS, ...FORMAT_INPUT },
         ...GUARDS.map((guard) => guard.record?.(options, args)),
+        // Only the cluster knows whether `joinExisting` may be removed, so ../preflight/old-members.ts compares this input.
+        { isJoining: isJoining(options) },
     ) as Recorded;
 }
 
 export function refusals(change: Change): string[] {
     const permitted = GUARDS.flatMap((guard) => guard.permits?.(change) ?? []);
     return IMMUTABLE.flatMap(([key, { refusal, secret }]) => {
-        const before = canonicalJson(change.before[key]);
-        const after = canonicalJson(change.after[key]);
-        if (before === after || permitted.includes(key)) {
+        const before = change.before[key] ?? undefined;
+        const after = change.after[key] ?? undefined;
+        if (isDeepStrictEqual(before, after) || permitted.includes(key)) {
             return [];
         }
-        const values = secret ? "" : ` from ${before ?? "the default"} to ${after ?? "the default"}`;
+        const values = secret ? "" : ` from ${shown(before)} to ${shown(after)}`;
         return [`  ${key} cannot be changed${values}: ${refusal}.`];
     });
-}
-
-/** JSON with sorted top-level keys, for comparison. */
-function canonicalJson(value: unknown): string | undefined {
-    if (value === undefined || value === null) {
-        return undefined;
-    }
-    const isMap = typeof value === "object" && !Array.isArray(value);
-    return JSON.stringify(
-        isMap ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value,
-    );
 }
 
 /** The hook for the component's `beforeUpdate`. It throws one error that lists every refused change and what to do instead. */
@@ -95,13 +81,9 @@ export function refuseFrozenChanges(
         const kubectl = kubectlFor(await readProvider(), String(before.namespace));
         const cleanup = cleanupInstructions(String(before.name), kubectl, urn);
         const change = { before, after, outputs, succeeded, kubectl, cleanup };
-        const refusedBy = (running: boolean) =>
-            GUARDS.filter((guard) => !!guard.concernsRunningCluster === running).flatMap((guard) =>
-                guard.refusals(change),
-            );
-        const others = [...refusals(change), ...refusedBy(false)];
-        // After a failed update, the cluster may never have bootstrapped, so offer the cleanup commands.
-        const lines = [...refusedBy(true), ...others, ...(!succeeded && others.length > 0 ? [cleanup] : [])];
+        const others = [...refusals(change), ...GUARDS.flatMap((guard) => guard.refusals(change))];
+        // After a failed update the cluster may never have bootstrapped, so offer the cleanup commands. A rotation shows that it has.
+        const lines = [...rotationRefusals(change), ...others, ...(!succeeded && others.length > 0 ? [cleanup] : [])];
         if (lines.length > 0) {
             throw new Error(redacted(["refused, nothing was changed:", ...lines].join("\n"), secrets));
         }

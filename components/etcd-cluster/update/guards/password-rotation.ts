@@ -1,7 +1,7 @@
 /** A rotation of the root password must have reached etcd before the previous password leaves the Secret: it may be the only valid one. */
 import { namesOf } from "../../names";
 import type { Recorded } from "../../resources/shared/context";
-import type { Change, Guard } from "./guard";
+import type { Change } from "./guard";
 
 /**
  * One message if `after` drops the previous password too early, by removing it or by starting another rotation. Correcting only
@@ -28,8 +28,3 @@ export function isValidRotation(oldInputs: Recorded, newInputs: Recorded, known:
     const { previousRootPassword: previous } = newInputs;
     return previous !== undefined && previous === (known ?? oldInputs.rootPassword);
 }
-
-export const ROTATION_GUARD: Guard = {
-    refusals: rotationRefusals,
-    concernsRunningCluster: true,
-};

@@ -10,7 +10,7 @@ import {
 } from "../../settings/formats/storage-target";
 import { inputsOf } from "../../settings/options";
 import { parseQuantity } from "../../settings/values/quantity";
-import type { Change, Guard } from "./guard";
+import { shown, type Change, type Guard } from "./guard";
 import { changesVersion } from "./version";
 
 const GUIDE = "See docs/operations.md, 'Change the storage class'.";
@@ -31,7 +31,6 @@ function changesOf(before: Recorded, after: Recorded, succeeded: boolean): strin
             placementOf({ storageSelector: to.storageSelector }),
         storageSize: shrinks,
     };
-    const shown = (value: unknown) => JSON.stringify(value) ?? "the default";
     return Object.entries(changed)
         .filter(([, isChanged]) => isChanged)
         .map(([key]) => `${key} changes from ${shown(before[key])} to ${shown(after[key])}`);
