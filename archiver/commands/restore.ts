@@ -24,7 +24,7 @@ export async function restore(): Promise<void> {
         }
         recordFact("doing", "listing the archive");
         const [archive, point] = await resolveConfirmedPoint();
-        if ([...archive.backups, ...archive.histories].some(({ revision }) => revision >= 1e14)) {
+        if (hasHighRevisions(archive)) {
             recordFact("high-revisions", "yes");
         }
         const progress = (text: string) => {
@@ -40,6 +40,10 @@ export async function restore(): Promise<void> {
         throw error;
     }
 }
+
+/** Whether clients may have seen revision 10^14, which decides where the revisions begin after a restore. */
+export const hasHighRevisions = ({ backups, histories }: Archive): boolean =>
+    [...backups, ...histories].some(({ revision }) => revision >= 1e14);
 
 const describe = ({ name, revision, time }: Point): string =>
     `archive:${name}, revision ${revision} at ${formatTime(time).replace(".000Z", "Z")}`;

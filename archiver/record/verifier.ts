@@ -87,7 +87,7 @@ export class Verifier {
 const checkMembersCompacted = (revision: number): Promise<boolean> => withMember((etcd) => etcd.hasCompacted(revision));
 
 /** A majority of the voters must have the copy's hash. They are asked one at a time, because each reads its whole database. */
-async function compareWithVoters(copy: Connection, replayer: Replayer, { clusterId }: History): Promise<void> {
+export async function compareWithVoters(copy: Connection, replayer: Replayer, { clusterId }: History): Promise<void> {
     const { members } = await withMember((etcd) => etcd.call("Cluster/MemberList"));
     const voters = members.filter(({ isLearner }) => !isLearner);
     const outcomes: (boolean | Error)[] = [];

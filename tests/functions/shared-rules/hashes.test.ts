@@ -1,0 +1,139 @@
+// How many members must have the hash of a restored copy, as a backup and the archiver decide it.
+import assert from "node:assert/strict";
+import { mock } from "node:test";
+
+import type { History } from "../../../archiver/catalogue/histories";
+import { Damage } from "../../../archiver/contents/segments";
+import { Connection } from "../../../archiver/etcd/connection";
+import { compareWithVoters } from "../../../archiver/record/verifier";
+import type { Replayer } from "../../../archiver/replay/replayer";
+import { client, learner, Shell, voter } from "../../support/shell/functions";
+
+type Verdict = "verified" | "differs" | "unknown";
+
+/**
+ * One letter for each member: a voter whose hash matches (M), differs (D) or cannot be read (-), or a learner whose hash
+ * matches (m) or differs (d).
+ *
+ * - `backup`: a majority of the voters must answer, and a majority of the answers decides. A backup has three tries before its
+ *   snapshot is discarded, so it decides on the answers that it has. "Differs" only fails that run.
+ * - `archiver`: either verdict takes a majority of all voters. The archiver keeps its segments and compares again, so it can
+ *   wait for more answers. It abandons the history if the hash differs twice.
+ */
+const CASES: [members: string, backup: Verdict, archiver: Verdict][] = [
+    ["M", "verified", "verified"],
+    ["D", "differs", "differs"],
+    ["-", "unknown", "unknown"],
+    ["MM", "verified", "verified"],
+    ["M-", "unknown", "unknown"],
+    ["MD", "differs", "unknown"],
+    ["MMM", "verified", "verified"],
+    ["DMM", "verified", "verified"],
+    ["-MM", "verified", "verified"],
+    ["M--", "unknown", "unknown"],
+    ["D--", "unknown", "unknown"],
+    ["MD-", "differs", "unknown"],
+    ["MDD", "differs", "differs"],
+    ["-DD", "differs", "differs"],
+    ["Md", "verified", "verified"],
+    ["mmMDD", "differs", "differs"],
+    ["MM--", "unknown", "unknown"],
+    ["MMD-", "verified", "unknown"],
+    ["MMDD", "differs", "unknown"],
+    ["DDMMM", "verified", "verified"],
+    ["--MMM", "verified", "verified"],
+    ["MMD--", "verified", "unknown"],
+    ["MDD--", "differs", "unknown"],
+    ["MMDDD", "differs", "differs"],
+];
+
+const REVISION = 50;
+const OWN_HASH = 7;
+const HASHES: Record<string, number | undefined> = { M: OWN_HASH, D: 8 };
+
+interface Member {
+    url: string;
+    isLearner: boolean;
+    hash?: number;
+}
+
+function decideInBackup(members: Member[]): string {
+    const answers = [{ url: "restored", hash: OWN_HASH }, ...members].filter(({ hash }) => hash !== undefined);
+    const response = (hash?: number) => JSON.stringify([{ HashKV: { header: { revision: 60 }, hash } }]);
+    const [outcome = ""] = new Shell(["job/json", "job/query", "backup/lib/compare"]).run(
+        `RESTORED_URL=restored REVISION=${REVISION}
+        query_etcd() {
+            case $2 in
+                ${answers.map(({ url, hash }) => `${url}) echo '${response(hash)}' ;;`).join("\n")}
+                *) CTL_ERROR=unreachable; return 1 ;;
+            esac
+        }
+        if compare_hashes; then echo verified; else echo "$CAUSE"; fi`,
+        members.map(({ isLearner }, ordinal) => (isLearner ? learner : voter)(ordinal)),
+    ).out;
+    return { hash: "differs", "no-quorum": "unknown" }[outcome] ?? outcome;
+}
+
+/** Every etcd lists the members, also one whose hash cannot be read. */
+function stubEtcd(members: Member[], hash?: number): Connection {
+    const call = async (method: string) => {
+        if (method === "Cluster/MemberList") {
+            return { members: members.map(({ url, isLearner }) => ({ isLearner, clientUrls: [url] })) };
+        }
+        if (hash === undefined) {
+            throw new Error("unreachable");
+        }
+        return { hash, compactRevision: -1 };
+    };
+    return { call, position: async () => ({ clusterId: "a1", revision: 60 }), close() {} } as unknown as Connection;
+}
+
+async function decideInArchiver(members: Member[]): Promise<string> {
+    mock.method(Connection, "open", async (url: string) =>
+        stubEtcd(members, members.find((each) => each.url === url)?.hash),
+    );
+    const replayer = { revision: REVISION, compact() {}, checkRevision() {} } as unknown as Replayer;
+    try {
+        await compareWithVoters(stubEtcd([], OWN_HASH), replayer, { clusterId: "a1" } as History);
+        return "verified";
+    } catch (error) {
+        const { message } = error as Error;
+        const isUnknown = /^unreachable$|differ from each other/.test(message);
+        return error instanceof Damage ? "differs" : isUnknown ? "unknown" : message;
+    }
+}
+
+describe("the comparison of a restored copy with the members", () => {
+    const environment = process.env;
+
+    before(() => {
+        const hosts = { SET_NAME: "set", SERVICE_NAME: "svc", POD_NAMESPACE: "default", MAX_REPLICAS: "9" };
+        process.env = {
+            ...environment,
+            ...hosts,
+            CLUSTER_DOMAIN: "cluster.local",
+            SCHEME: "http",
+            CLIENT_PORT: "2379",
+        };
+    });
+
+    afterEach(() => mock.restoreAll());
+
+    after(() => {
+        process.env = environment;
+    });
+
+    for (const [letters, backup, archiver] of CASES) {
+        it(`${letters} gives "${backup}" in a backup, and "${archiver}" in the archiver`, async () => {
+            const members = [...letters].map((letter, ordinal) => ({
+                url: client(ordinal),
+                isLearner: /[md]/.test(letter),
+                hash: HASHES[letter.toUpperCase()],
+            }));
+            assert.deepEqual(
+                { backup: decideInBackup(members), archiver: await decideInArchiver(members) },
+                { backup, archiver },
+            );
+        });
+    }
+});
