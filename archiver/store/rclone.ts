@@ -71,7 +71,7 @@ export async function* rclone(
     }
     const [status] = (await closed) as [number | null];
     if (status !== 0) {
-        const reason = child.killed ? `rclone timed out after ${timeout / SECOND} s` : shorten(lastError);
+        const reason = child.killed ? `rclone timed out after ${timeout / SECOND} s` : withAdvice(shorten(lastError));
         const code = child.killed ? "timeout" : status === NOT_FOUND ? "missing" : "store";
         throw readFailure(directory) ?? new StoreError(code, `cannot ${verb} files in ${remoteName("")}: ${reason}`);
     }
@@ -84,6 +84,13 @@ function parseLogEntry(line: string): LogEntry | undefined {
     } catch {
         return undefined;
     }
+}
+
+/** Must match store_error in scripts/backup/lib/store.sh. */
+function withAdvice(error: string): string {
+    return /signed by unknown authority|--ca-cert/.test(error)
+        ? `the store's Secret needs the key ca.crt, with the PEM certificate of the CA of the store or its proxy: ${error}`
+        : error;
 }
 
 /** Removes URL signatures and passwords. A long error keeps its start and its end, which has the reason. */

@@ -264,7 +264,7 @@ describe("a backup", () => {
             if (method === "PUT") uploads.push(headers["x-amz-server-side-encryption"]);
         };
         const backup = await Backup.make(cluster, store);
-        await assertFails(backup, "copy", /^upload: .*certificate signed by unknown authority/);
+        await assertFails(backup, "copy", /^upload: .*needs the key ca\.crt.*signed by unknown authority/);
         backup.pod.mountSecrets({ "store/ca.crt": ca.pem });
         assert.equal(await backup.all(["copy", "verify", "publish"]), undefined, backup.verdict);
         assert.deepEqual([...hosts], ["backups.s3.example"]);

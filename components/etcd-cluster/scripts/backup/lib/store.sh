@@ -119,12 +119,17 @@ store_rclone() {
 }
 
 # store_error: prints rclone's last error without its timestamp, attempt count, URL signatures and passwords. A long error keeps
-# its start (the operation) and its end (the reason).
+# its start (the operation) and its end (the reason). Advice comes first, because the results and events cut a long message.
 store_error() {
     local text
     text=$(sed -e 's/^[0-9/]* [0-9:]* //; s/^ERROR : Attempt .* errors and: //; s/ HostID: [^ ]*,//; s/[.]$//' \
         -e 's/sig=[^& "]*/sig=.../g; s|://[^/ "]*@|://...@|g' "$SCRATCH_DIR/store-error.$$" | grep -v -e '^$' -e "Can't retry any" | tail -n 1 |
         awk '{ if (length($0) > 400) $0 = substr($0, 1, 150) " ... " substr($0, length($0) - 244); print }') || true
+    case $text in
+        *'signed by unknown authority'* | *--ca-cert*)
+            printf '%s: ' "the store's Secret needs the key ca.crt, with the PEM certificate of the CA of the store or its proxy"
+            ;;
+    esac
     printf '%s' "${text:-rclone gave no reason}"
 }
 
