@@ -116,20 +116,31 @@ describe("the Job that makes a volume writable", () => {
             kube() { echo "$*" >&3; ${kube}; }
             sleep() { echo "sleep $1"; ${sleep}; }
             main`);
+    const TERMINATED = "exec >/dev/null 2>&1 3>&-; kill $$; command sleep 100";
+    const COUNT = "get job volume -o jsonpath={.status.succeeded}";
     const steps = [patch(true), "sleep 60"];
 
-    it("suspends itself, and exits without completing as soon as it is terminated", () => {
-        const { status, out } = run(":", "exec >/dev/null 2>&1 3>&-; kill $$; command sleep 100");
-        assert.deepEqual([status, out], [143, steps]);
+    it("suspends itself, and exits without an error as soon as it is terminated", () => {
+        const { status, out } = run(":", TERMINATED);
+        assert.deepEqual([status, out], [0, steps]);
     });
 
-    it("fails without suspending itself if the volume is still not writable, so that a new pod tries again", () => {
-        const { status, out, said } = run(":", ":", "/nowhere");
-        assert.deepEqual([status, out], [1, []]);
-        assert.match(said, /the volume is still not writable/);
+    it("outwaits the pod that was using the volume, and leaves the work to its next pod without failing", () => {
+        for (const kube of [":", "printf 1", "printf 4"]) {
+            const { status, out } = run(kube, ":", "/nowhere");
+            assert.deepEqual([status, out], [0, [COUNT, "sleep 8"]], kube);
+        }
     });
 
-    it("fails if it is not terminated, because a completed Job cannot be resumed", () => {
+    it("fails without suspending itself once five pods have not made the volume writable, or if it cannot count them", () => {
+        for (const kube of ["printf 5", FORBIDDEN]) {
+            const { status, out, said } = run(kube, ":", "/nowhere");
+            assert.deepEqual([status, out], [1, [COUNT]]);
+            assert.match(said, /the volume is still not writable/);
+        }
+    });
+
+    it("fails if it is not terminated", () => {
         assert.deepEqual(run(":"), { status: 1, out: steps, said: "" });
     });
 

@@ -198,7 +198,8 @@ describe("the volumes of backup pods", () => {
             podsWith((pod) => mountsClaim(pod) && hasFsGroup(pod)),
             ["backup-volume"],
         );
-        assert.equal(inputs("Job")["backup-volume"].spec.suspend, true);
+        const { suspend, completions } = inputs("Job")["backup-volume"].spec;
+        assert.deepEqual([suspend, completions], [true, 1000]);
         assert.equal(variablesOf(pods["backup-check"].spec.containers[0]).VOLUME_JOB, "db-backup-volume");
         for (const name of STORE_PODS) {
             const { securityContext, volumes } = pods[name].spec;

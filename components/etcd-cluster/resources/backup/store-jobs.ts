@@ -13,6 +13,9 @@ import { backupAccount, backupVolume, storeContainer, storePod, withBackup } fro
 /** Ends the wait for a pod that cannot start because its image, volume or ServiceAccount is missing. */
 const DEADLINE_SECONDS = 300;
 
+/** A completed Job cannot be resumed. With this many completions, a pod can succeed and still be followed by another. */
+const ENDLESS_COMPLETIONS = 1000;
+
 /**
  * The Job that tests the store (scripts/backup/check.sh). Its pod template holds the store's settings, so it runs again
  * whenever they change, and after a failure.
@@ -71,5 +74,6 @@ export function backupVolumeJob(options: Options, token: pulumi.Input<string>): 
             volumes: [volume],
         });
     });
-    return backgroundJob(options, "backup", namesOf(options.name).backupVolume, pod, "suspended");
+    const job = backgroundJob(options, "backup", namesOf(options.name).backupVolume, pod, "suspended");
+    return { ...job, spec: { ...(job.spec as k8s.types.input.batch.v1.JobSpec), completions: ENDLESS_COMPLETIONS } };
 }

@@ -1,0 +1,18 @@
+// A new backup.volume belongs to root, and the kubelet does not hand over a local volume while another pod uses it.
+import assert from "node:assert/strict";
+
+import { backUp, createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";
+import { EtcdStack } from "../../support/e2e/stack";
+
+describe("a first update with a new backup volume", () => {
+    it("makes the volume writable, and leaves no failed pod", () =>
+        EtcdStack.with({ replicas: 1, backup: ON_VOLUME }, async (stack) => {
+            await createBackupClaim(stack);
+            await stack.upped();
+            const job = `job/${stack.name}-backup-volume`;
+            await stack.kubectl("wait", job, "--for=jsonpath={.spec.suspend}=true", "--timeout=180s");
+            await backUp(stack, "first");
+            assert.equal(await stack.kubectl("get", "pods", "--field-selector=status.phase=Failed", "-o", "name"), "");
+            assert.equal(await stack.kubectl("get", job, "-o", "jsonpath={.status.failed}"), "");
+        }));
+});
