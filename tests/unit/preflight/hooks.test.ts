@@ -151,6 +151,12 @@ describe("the preflight checks", () => {
                 return !message.includes("aliases");
             }));
 
+        it("lead to the steps for a namespace that Velero has copied", async () => {
+            for (const owner of [URN.replace("dev", "prod"), URN, undefined]) {
+                await assert.rejects(check({}, owner), /Velero .* 'Volumes from another namespace'/);
+            }
+        });
+
         it("warn if they cannot find out", async () =>
             assert.match((await check(failure(403, "Forbidden"))).join(), /^could not check whether the etcd cluster/));
     });

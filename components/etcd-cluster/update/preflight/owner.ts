@@ -9,8 +9,10 @@ import { redacted } from "../../util/redact";
 import { rejectionOf, tryRequest, type ApiServer } from "../api/api-server";
 import { kubectlFor } from "../api/commands";
 
-const OTHER_STACK =
-    "If another stack manages it, choose another name or namespace, or move it here with pulumi state move.";
+const OTHER_STACK = [
+    "If another stack manages it, choose another name or namespace, or move it here with pulumi state move.",
+    "If a tool such as Velero has copied it into this namespace, see docs/disaster-recovery.md, 'Volumes from another namespace'.",
+];
 
 /**
  * The cluster-state ConfigMap is the first object that a stack creates and the last that it deletes. Neither a StatefulSet that
@@ -66,12 +68,12 @@ function remedy(owner: string | undefined, urn: string): string[] {
             "If you renamed the component, or gave it another parent, add one of these resource options:",
             '  aliases: [{ name: "PREVIOUS-NAME" }]',
             '  aliases: ["PREVIOUS-URN"]    # pulumi stack --show-urns lists it',
-            OTHER_STACK,
+            ...OTHER_STACK,
         ];
     }
     // Stacks in two backends can have the same name.
     if (owner === urn || stackOf(owner) !== stackOf(urn)) {
-        return [`Its owner is ${owner}, which is not in this stack's state.`, OTHER_STACK];
+        return [`Its owner is ${owner}, which is not in this stack's state.`, ...OTHER_STACK];
     }
     return [
         "If you renamed the component, or gave it another parent, add this resource option:",
