@@ -283,7 +283,12 @@ export const examples = onOneNode("examples", ["pulumi-yaml"], async () => ({
 export const project = onCluster("project", {
     nodes: 1,
     tools: [...MIGRATION, "pulumi-yaml"],
-    extras: async (_, work) => ({ env: { TEST_INITIALIZED: await initializedProject(work) } }),
+    extras: async (_, work) => ({
+        env: {
+            TEST_INITIALIZED: await initializedProject(work),
+            TEST_PROMETHEUS_OPERATOR: await prometheusOperatorDefinitions(),
+        },
+    }),
 });
 
 export const clients = onOneNode("clients", [], async () => {
