@@ -92,7 +92,7 @@ function withRequirements(args: PlainArgs): PlainArgs {
         ...(args.tlsClientAuth && { tls: "generated" }),
         ...((args.tlsCaGenerations ?? args.tlsLifetime) && { tls: "generated" }),
         ...((args.tls === "secret" || args.tlsSecret !== undefined) && { tls: "secret", tlsSecret: "certificates" }),
-        ...(args.tlsIssuer !== undefined && { tls: "cert-manager", tlsSecret: undefined }),
+        ...((args.tlsIssuer ?? args.tlsKeyAlgorithm) !== undefined && { tls: "cert-manager", tlsSecret: undefined }),
         ...(args.rootPasswordSecretKey !== undefined && { rootPasswordSecret: args.rootPasswordSecret ?? "mine" }),
         ...((args.rootPasswordSecret ?? args.rootPasswordSecretKey) !== undefined && {
             rootPassword: undefined,
@@ -130,7 +130,11 @@ function withRequirements(args: PlainArgs): PlainArgs {
         }),
     };
     const all = { ...args, ...needs };
-    return (all.tls ?? "generated") === "generated" ? all : { ...all, tlsLifetime: undefined };
+    return {
+        ...all,
+        ...((all.tls === "off" || all.tls === "secret") && { tlsLifetime: undefined }),
+        ...(all.tls !== "cert-manager" && { tlsKeyAlgorithm: undefined }),
+    };
 }
 
 /** Individually valid arguments. They may conflict, but most get the arguments that they require. */

@@ -97,7 +97,16 @@ export const FULL_ARGUMENTS = {
     "cert-manager": {
         tls: "cert-manager",
         tlsIssuer: "ClusterIssuer/hush-issuer",
-        clients: { orders: { admin: true, namespace: "hush-shop" }, patroni: { admin: true, login: "gateway" } },
+        tlsKeyAlgorithm: "RSA-2048",
+        clients: {
+            orders: {
+                admin: true,
+                namespace: "hush-shop",
+                labels: { a: "hush-label" },
+                annotations: { a: "hush-text" },
+            },
+            patroni: { admin: true, login: "gateway" },
+        },
         clientNamespaces: ["hush-applications"],
         clientCidrs: ["198.51.100.0/24"],
         rootPasswordSecret: "hush-root",

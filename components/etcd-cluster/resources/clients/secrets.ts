@@ -7,6 +7,7 @@ import { clientSecretName, userListSecretName } from "../../names";
 import type { Client, ClientLayout } from "../../settings/formats/clients";
 import { resolved, type Options } from "../../settings/options";
 import { omitUndefined } from "../../util/omit-undefined";
+import { withClientMetadata } from "../shared/client-metadata";
 import { unforcedMetadata } from "../shared/metadata";
 import { secret } from "../shared/secret";
 
@@ -101,6 +102,6 @@ export function clientSecret(
     const type = content.certificate ? "kubernetes.io/tls" : "Opaque";
     return {
         ...secret(options, name, omitUndefined(values) as Record<string, pulumi.Output<string>>, type),
-        metadata: { ...unforcedMetadata(options, name), namespace },
+        metadata: { ...withClientMetadata(unforcedMetadata(options, name), client), namespace },
     };
 }

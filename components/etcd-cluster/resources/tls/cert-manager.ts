@@ -6,9 +6,13 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { clientCertificateName, namesOf, tlsName } from "../../names";
+import type { ClientLayout } from "../../settings/formats/clients";
 import { CERT_MANAGER_GROUP, parseIssuer, type IssuerRef } from "../../settings/formats/tls-issuer";
 import { isSet, resolved, type Options } from "../../settings/options";
+import { certManagerLifetimeMs } from "../../settings/options/cert-manager-lifetime";
+import { EtcdTlsKeyAlgorithm } from "../../settings/types/tls";
 import { FORCED, metadata } from "../shared/metadata";
+import { withClientMetadata } from "../shared/client-metadata";
 import { certificateNames } from "./subject-alternative-names";
 
 /** The Kubernetes SDK has no types for these custom resources. */
@@ -19,14 +23,21 @@ export interface CertManagerObject {
     spec: object;
 }
 
-/** Lifetimes are in hours, written in the canonical form of a Go duration. */
-const YEAR = 365 * 24;
-const hours = (count: number) => `${count}h0m0s`;
-const CA_LIFETIME = { duration: hours(10 * YEAR), renewBefore: hours(2 * YEAR) };
-const LIFETIME = { duration: hours(YEAR), renewBefore: hours(Math.floor(YEAR / 3)) };
+/** A duration of at least a minute, in the canonical form of Go, in which cert-manager writes it back. */
+function goDuration(milliseconds: number): string {
+    const seconds = Math.floor(milliseconds / 1000);
+    const hours = Math.floor(seconds / 3600);
+    return `${hours > 0 ? `${hours}h` : ""}${Math.floor(seconds / 60) % 60}m${seconds % 60}s`;
+}
+
+const YEAR_MS = 365 * 24 * 3_600_000;
+const CA_LIFETIME = { duration: goDuration(10 * YEAR_MS), renewBefore: goDuration(2 * YEAR_MS) };
 
 /** etcd reads every key encoding that cert-manager offers. The tests use PKCS#8. */
-const KEY = { algorithm: "ECDSA", size: 256, encoding: "PKCS8" };
+function privateKey(choice: EtcdTlsKeyAlgorithm, rotationPolicy: "Always" | "Never"): object {
+    const [algorithm, size] = choice.split("-");
+    return { algorithm, size: Number(size), encoding: "PKCS8", rotationPolicy };
+}
 
 function object(options: Options, kind: CertManagerObject["kind"], name: string, spec: object): CertManagerObject {
     return {
@@ -55,7 +66,7 @@ export function caCertificate(options: Options): CertManagerObject {
         ...CA_LIFETIME,
         usages: ["cert sign", "crl sign", "digital signature"],
         // The key never changes, so certificates stay valid when the CA certificate is renewed.
-        privateKey: { ...KEY, rotationPolicy: "Never" },
+        privateKey: privateKey(EtcdTlsKeyAlgorithm.Ecdsa256, "Never"),
         issuerRef: issuerOf(selfSigned),
     });
 }
@@ -71,18 +82,22 @@ interface Request {
     uris?: unknown;
     dnsNames?: unknown;
     ipAddresses?: unknown;
-    usages: string[];
+    usages: pulumi.Input<string[]>;
 }
 
 /** A Certificate from `tlsIssuer` or the private CA, stored in a Secret of the same name. */
-function certificate(options: Options, secretName: string, request: Request): CertManagerObject {
+function certificate(options: Options, secretName: string, request: Request, client?: ClientLayout): CertManagerObject {
+    const secretTemplate = { labels: metadata(options, secretName).labels };
     return object(options, "Certificate", secretName, {
         ...request,
         secretName,
-        secretTemplate: { labels: metadata(options, secretName).labels },
-        ...LIFETIME,
-        // etcd rereads the certificate and key at every handshake.
-        privateKey: { ...KEY, rotationPolicy: "Always" },
+        secretTemplate: client ? withClientMetadata(secretTemplate, client) : secretTemplate,
+        duration: resolved(options, ["tlsLifetime"], (plain) => goDuration(certManagerLifetimeMs(plain))),
+        renewBefore: resolved(options, ["tlsLifetime"], (plain) => goDuration(certManagerLifetimeMs(plain) / 3)),
+        // etcd rereads the certificate and key at every handshake. Only this policy lets cert-manager change the algorithm.
+        privateKey: resolved(options, ["tlsKeyAlgorithm"], ({ tlsKeyAlgorithm }) =>
+            privateKey(tlsKeyAlgorithm ?? EtcdTlsKeyAlgorithm.Ecdsa256, "Always"),
+        ),
         issuerRef: resolved(options, ["tlsIssuer"], ({ name, tlsIssuer }) =>
             tlsIssuer === undefined ? issuerOf(namesOf(name).ca) : parseIssuer(tlsIssuer),
         ),
@@ -96,7 +111,13 @@ export function memberCertificate(options: Options): CertManagerObject {
         commonName: options.name,
         dnsNames: dns,
         ipAddresses: addresses,
-        usages: ["digital signature", "server auth", "client auth"],
+        usages: resolved(options, ["tlsKeyAlgorithm"], ({ tlsKeyAlgorithm }) => [
+            "digital signature",
+            // The RSA key exchange of TLS 1.2 encrypts with the server's key.
+            ...(tlsKeyAlgorithm?.startsWith("RSA") ? ["key encipherment"] : []),
+            "server auth",
+            "client auth",
+        ]),
     });
     // Running members must not get a pod template whose Secret may never exist.
     return options.tlsMigration ? { ...manifest, metadata: { ...manifest.metadata, annotations: AWAITED } } : manifest;
@@ -108,7 +129,7 @@ const AWAITED = { ...FORCED, "pulumi.com/waitFor": "condition=Ready", "pulumi.co
 /** A certificate in the application's namespace. `user` is the application's etcd user. */
 export function clientCertificate(
     options: Options,
-    client: { name: string; login: string },
+    client: ClientLayout,
     namespace: pulumi.Input<string>,
     user: pulumi.Input<string>,
 ): CertManagerObject {
@@ -119,7 +140,7 @@ export function clientCertificate(
     };
     const identity = client.login === "gateway" ? withoutCommonName : { commonName: user };
     const request = { ...identity, usages: ["digital signature", "client auth"] };
-    const manifest = certificate(options, clientCertificateName(options.name, client.name), request);
+    const manifest = certificate(options, clientCertificateName(options.name, client.name), request, client);
     // The provider waits for this certificate, because the rollout has already finished.
     return { ...manifest, metadata: { ...manifest.metadata, namespace, annotations: AWAITED } };
 }
@@ -128,4 +149,12 @@ export function clientCertificate(
 export function certificateObjects(options: Options): string[] {
     const members = tlsName(options.name, options.tlsCaGenerations);
     return isSet(options, "tlsIssuer") ? [members] : [namesOf(options.name).ca, members];
+}
+
+/** The settings that an issuer may refuse, as a text for the rollout. Undefined if none is set. */
+export function certificateSettings(options: Options): pulumi.Input<string> | undefined {
+    const chosen = (["tlsKeyAlgorithm", "tlsLifetime"] as const).filter((key) => isSet(options, key));
+    return chosen.length > 0
+        ? resolved(options, chosen, (plain) => chosen.map((key) => plain[key]).join(" "))
+        : undefined;
 }

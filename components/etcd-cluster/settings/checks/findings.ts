@@ -43,7 +43,7 @@ export const findingsOf = ({ find }: FeatureCheck, options: EtcdOptions, args: P
     [find(options, args)].flat().filter((found) => found !== undefined && found !== false);
 
 /** Refuses the labels that selectors depend on. */
-export function reservedLabels(key: Key, labels: Record<string, string>): Findings {
+export function reservedLabels(key: string, labels: Record<string, string>): Findings {
     const fix = "Remove it: the program or Kubernetes uses this label in selectors.";
     return Object.entries(labels)
         .filter(([name]) =>

@@ -1,5 +1,6 @@
 import type { Options } from "../options";
-import { certificateSources } from "../options/tls-sources";
+import { certificateSources, includesGenerated } from "../options/tls-sources";
+import { millisecondsIn } from "../values/durations";
 import { conflict, presenceConflict, warning, type FeatureCheck, type Findings } from "./findings";
 
 export const TLS_CHECKS: FeatureCheck[] = [
@@ -17,11 +18,19 @@ export const TLS_CHECKS: FeatureCheck[] = [
     ),
     presenceConflict(
         ["tlsLifetime", "tls", "tlsMigration"],
-        ({ tls, tlsMigration }, { tlsLifetime }) =>
+        (options, { tlsLifetime }) =>
             tlsLifetime !== undefined &&
-            ![tls, tlsMigration?.from].includes("generated") &&
-            "It requires tls generated. Change tls, or unset tlsLifetime.",
+            !issuesCertificates(options) &&
+            "It requires tls generated or cert-manager. Change tls, or unset tlsLifetime.",
     ),
+    presenceConflict(
+        ["tlsKeyAlgorithm", "tls", "tlsMigration"],
+        ({ tls, tlsMigration }, { tlsKeyAlgorithm }) =>
+            tlsKeyAlgorithm !== undefined &&
+            ![tls, tlsMigration?.from].includes("cert-manager") &&
+            "It requires tls cert-manager. Set both in one update, or unset tlsKeyAlgorithm.",
+    ),
+    conflict(["tlsKeyAlgorithm", "etcdFlags"], cipherSuiteConflict),
     conflict(
         ["tlsClientAuth", "tls"],
         ({ tls, tlsClientAuth }) =>
@@ -37,15 +46,54 @@ export const TLS_CHECKS: FeatureCheck[] = [
     ),
     conflict(
         ["tlsExtraNames", "tls", "tlsMigration"],
-        ({ tls, tlsExtraNames, tlsMigration }) =>
-            tlsExtraNames.length > 0 &&
-            ![tls, tlsMigration?.from].some((source) => source === "generated" || source === "cert-manager") &&
-            `With tls ${tls}, the program issues no certificate. Use generated or cert-manager, or unset tlsExtraNames.`,
+        (options) =>
+            options.tlsExtraNames.length > 0 &&
+            !issuesCertificates(options) &&
+            `With tls ${options.tls}, the program issues no certificate. Use generated or cert-manager, or unset tlsExtraNames.`,
     ),
     conflict(["tlsMigration", "tls", "tlsSecret", "tlsIssuer", "tlsCaGenerations"], tlsMigrationConflicts),
     warning(["tlsExtraNames", "clientServiceType", "memberServices", "externalHost"], certificateWarnings),
     warning(["tlsClientAuth"], tlsMigrationWarnings),
+    warning(["tlsLifetime"], carriedLifetimeWarning),
+    warning(["tlsLifetime", "tlsIssuer"], longLifetimeWarning),
 ];
+
+const issuesCertificates = ({ tls, tlsMigration }: Options): boolean =>
+    [tls, tlsMigration?.from].some((source) => source === "generated" || source === "cert-manager");
+
+/** A new key reaches all members at once, so no rollout would stop at the first member that cannot use it. */
+function cipherSuiteConflict({ tlsKeyAlgorithm, etcdFlags }: Options<"tlsKeyAlgorithm" | "etcdFlags">): Findings {
+    const algorithm = tlsKeyAlgorithm?.split("-")[0];
+    return (
+        algorithm !== undefined &&
+        etcdFlags["cipher-suites"]?.includes(`_ECDHE_${algorithm}_`) === false &&
+        `etcdFlags.cipher-suites has no ECDHE suite for this key, so TLS 1.2 connections would fail. First add TLS_ECDHE_${algorithm}_WITH_AES_256_GCM_SHA384 to it, and run pulumi up without this change.`
+    );
+}
+
+function carriedLifetimeWarning({ tls, tlsMigration, tlsLifetime }: Options<"tlsLifetime">): string | false {
+    const modes = [tls, tlsMigration?.from];
+    return (
+        tlsLifetime !== undefined &&
+        tlsMigration?.stage === "switch" &&
+        modes.includes("generated") &&
+        modes.includes("cert-manager") &&
+        `tlsLifetime would also apply to tls ${tls} after the migration. If you remove tlsMigration by hand, and the lifetime is only for tls ${tlsMigration.from}, unset tlsLifetime in the same update.`
+    );
+}
+
+/** cert-manager renews the default CA two years before it expires. Renewing after two thirds of 825 days leaves half a year of those. */
+function longLifetimeWarning(options: Options<"tlsLifetime" | "tlsIssuer">): string | false {
+    const { tls, tlsIssuer, tlsLifetime } = options;
+    return (
+        tls === "cert-manager" &&
+        tlsIssuer === undefined &&
+        !includesGenerated(options) &&
+        tlsLifetime !== undefined &&
+        millisecondsIn(tlsLifetime) > millisecondsIn("825d") &&
+        "tlsLifetime is too long for cert-manager's default CA: a renewed CA reaches the members only with their next certificate, so their copy may expire first. Set it to 825d or less."
+    );
+}
 
 function tlsMigrationConflicts(options: Options<"tlsSecret" | "tlsIssuer">): Findings {
     const { tls, tlsMigration, tlsCaGenerations } = options;

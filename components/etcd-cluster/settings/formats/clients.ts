@@ -7,7 +7,7 @@ import { fieldProblems, type Fields } from "../values/fields";
 import type { Problem } from "../values/problem";
 import { fieldsOf, mapOf } from "../values/respell";
 import { exactText } from "../values/scalar-spelling";
-import { BOOLEAN, choiceOf, objectSetting, type PlainArgs } from "../values/setting";
+import { ANNOTATIONS, BOOLEAN, choiceOf, LABELS, objectSetting, type PlainArgs } from "../values/setting";
 
 /**
  * A permission on one key, or on the range from `key` up to but excluding `end`. As in etcd, a zero byte in both means all keys.
@@ -33,7 +33,7 @@ export interface Client {
 }
 
 const ALL_KEYS = "\0";
-const SHAPE = "an object per client name, with access, admin, login, namespace or generations";
+const SHAPE = "an object per client name, with access, admin, login, namespace, labels, annotations or generations";
 const MAX_GRANTS = 50;
 
 export function withClientDefaults(clients: PlainArgs["clients"] = {}): Client[] {
@@ -54,15 +54,18 @@ export function withClientDefaults(clients: PlainArgs["clients"] = {}): Client[]
     }));
 }
 
-/** A client without its permissions, which may be Outputs. */
-export type ClientLayout = Pick<Client, "name" | "login" | "generations"> & Pick<EtcdClient, "namespace">;
+/** A client without its permissions, which may be Outputs. Its Secret's metadata is only here, so that a change runs no rollout. */
+export type ClientLayout = Pick<Client, "name" | "login" | "generations"> &
+    Pick<EtcdClient, "namespace" | "labels" | "annotations">;
 
 export const clientsLayout = ({ clients = {} }: EtcdClusterArgs): ClientLayout[] =>
-    Object.entries(clients).map(([name, { login = EtcdClientLogin.Password, namespace, generations = [1] }]) => ({
+    Object.entries(clients).map(([name, { login, namespace, labels, annotations, generations }]) => ({
         name,
-        login,
+        login: login ?? EtcdClientLogin.Password,
         namespace,
-        generations,
+        labels,
+        annotations,
+        generations: generations ?? [1],
     }));
 
 /** etcd stores one permission per range, so a read grant and a write grant on the same range become one readwrite grant. */
@@ -95,6 +98,8 @@ const GRANT: Fields<EtcdClientAccess> = {
     rights: choiceOf(EtcdRights),
 };
 
+export const SECRET_METADATA = { labels: LABELS, annotations: ANNOTATIONS };
+
 const FIELDS: Fields<EtcdClient> = {
     access: {
         check: isListOf(isRecord, MAX_GRANTS),
@@ -104,6 +109,7 @@ const FIELDS: Fields<EtcdClient> = {
     admin: BOOLEAN,
     login: choiceOf(EtcdClientLogin),
     namespace: { check: isDnsLabel, allowed: "the name of a namespace" },
+    ...SECRET_METADATA,
     generations: { check: isGenerations, allowed: "a list of one or two different integers from 1 to 999999" },
 };
 

@@ -3,7 +3,7 @@ import { derive } from "../../util/unresolved";
 import { CLIENTS_SETTING, clientsLayout, withClientDefaults } from "../formats/clients";
 import { NO_RESTART, type Settings } from "../values/setting";
 
-const USERS = "decides which users are created; access, admin and namespace may be Outputs";
+const USERS = "decides which users are created; access, admin, namespace, labels and annotations may be Outputs";
 const GENERATIONS = "decides which users are generated";
 
 export const CLIENTS = {

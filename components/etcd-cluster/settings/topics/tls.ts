@@ -2,10 +2,10 @@
 import { derive } from "../../util/unresolved";
 import { parseIssuer } from "../formats/tls-issuer";
 import { TLS_MIGRATION } from "../formats/tls-migration";
-import { EtcdTls } from "../types/tls";
+import { EtcdTls, EtcdTlsKeyAlgorithm } from "../types/tls";
 import { areDistinct, isHost, isInteger, isListOf, isText, type Check } from "../values/checks";
 import { period } from "../values/durations";
-import { choice, hostName, rewritten } from "../values/scalar-spelling";
+import { choice, folded, hostName, rewritten } from "../values/scalar-spelling";
 import { BOOLEAN, choiceOf, NO_RESTART, RESTARTS, type Settings } from "../values/setting";
 
 /** The CA list of a cluster whose CA was never rotated. */
@@ -21,6 +21,16 @@ const isCertificateName: Check = (value) => typeof value === "string" && isHost(
 const issuer = rewritten((given) =>
     given.replace(/^[^/]+(?=\/)/, (kind) => String(choice(["Issuer", "ClusterIssuer"])(kind) ?? kind)),
 );
+
+/** Reads the name of a curve, such as P-256, and an algorithm without a size, which gets cert-manager's default. */
+const keyAlgorithm = rewritten((given) => {
+    const name = folded(given);
+    const curve = /^(?:ec|ecdsa)?p?(256|384)$/.exec(name)?.[1];
+    if (curve !== undefined || name === "ecdsa") {
+        return `ECDSA-${curve ?? 256}`;
+    }
+    return name === "rsa" ? EtcdTlsKeyAlgorithm.Rsa2048 : undefined;
+});
 
 const MIGRATES = "needs `tlsMigration`";
 
@@ -81,12 +91,25 @@ export const TLS = {
     tlsLifetime: {
         kind: "text",
         ...period("1h", "5y", "4y"),
-        defaultText: "`4y`; a stack that is older than this setting keeps `825d`",
-        description: "With `tls: generated`: how long the members' and the clients' certificates are valid",
+        defaultText: "`365d` with cert-manager, otherwise `4y`; a stack that is older than this setting keeps `825d`",
+        description:
+            "With `tls: generated` or `cert-manager`: how long the members' and the clients' certificates are valid",
         details:
-            "From `1h` to `5y`. The first `pulumi up` after a year renews them, or after half their life if that is shorter. Apple's TLS libraries accept at most `825d`",
+            "From `1h` to `5y`. The first `pulumi up` after a year renews generated ones, or after half their life if that is shorter. cert-manager renews its own after two thirds. Apple's TLS libraries accept at most `825d`",
         examples: ["825d", "5y"],
-        change: `${NO_RESTART}, unless the CA must be reissued because it would expire first`,
+        change: `${NO_RESTART}, unless the generated CA must be reissued because it would expire first`,
+    },
+    tlsKeyAlgorithm: {
+        ...choiceOf(EtcdTlsKeyAlgorithm),
+        type: "EtcdTlsKeyAlgorithm",
+        spelling: keyAlgorithm,
+        defaultText: "`ECDSA-256`",
+        description:
+            "With `tls: cert-manager`: the members' and the clients' keys: `ECDSA-256`, `ECDSA-384`, `RSA-2048`, `RSA-3072` or `RSA-4096`",
+        details: "The CA keeps its key",
+        examples: ["RSA-2048", "ECDSA-384"],
+        needs: { tls: "cert-manager" },
+        change: `${NO_RESTART}; cert-manager reissues the certificates with new keys`,
     },
     tlsCaGenerations: {
         kind: "integers",

@@ -43,6 +43,10 @@ export interface EtcdClient {
     login?: EtcdClientLogin;
     /** An existing namespace for its Secret. Defaults to the cluster's namespace. */
     namespace?: pulumi.Input<string>;
+    /** Additional labels of its Secret, and of the Secret with its certificate from cert-manager. */
+    labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    /** Annotations of its Secret, and of the Secret with its certificate from cert-manager. */
+    annotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /**
      * One or two login generations. Both work, and the Secret holds the first. To rotate, apply `[2, 1]` and then `[2]`. Defaults
      * to `[1]`.

@@ -8,7 +8,7 @@ import type { EtcdAuthTokenType } from "./credentials";
 import type { EtcdMonitoring } from "./monitoring";
 import type { ClientServiceType, Egress, EtcdMemberServices } from "./network";
 import type { EtcdAffinity, EtcdPod, EtcdPodSecurity, EtcdResources } from "./pods";
-import type { EtcdTls, EtcdTlsMigration } from "./tls";
+import type { EtcdTls, EtcdTlsKeyAlgorithm, EtcdTlsMigration } from "./tls";
 
 export * from "./backup";
 export * from "./clients";
@@ -488,7 +488,7 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      * etcd users for applications, by name. A name has up to 40 characters of a-z 0-9 -. Each client gets a Secret and
      * a role with the permissions in `access`. Removing an entry deletes its user, role and Secret. Other users are
      * never changed. Changing it is applied in place, without restarts. It cannot be an Output, because it decides
-     * which users are created; access, admin and namespace may be Outputs.
+     * which users are created; access, admin, namespace, labels and annotations may be Outputs.
      * @default none
      */
     clients?: Record<string, EtcdClient>;
@@ -526,13 +526,20 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      */
     tlsExtraNames?: pulumi.Input<pulumi.Input<string>[]>;
     /**
-     * With `tls: generated`: how long the members' and the clients' certificates are valid. From `1h` to `5y`. The
-     * first `pulumi up` after a year renews them, or after half their life if that is shorter. Apple's TLS libraries
-     * accept at most `825d`. Changing it is applied in place, without restarts, unless the CA must be reissued because
-     * it would expire first.
-     * @default `4y`; a stack that is older than this setting keeps `825d`
+     * With `tls: generated` or `cert-manager`: how long the members' and the clients' certificates are valid. From `1h`
+     * to `5y`. The first `pulumi up` after a year renews generated ones, or after half their life if that is shorter.
+     * cert-manager renews its own after two thirds. Apple's TLS libraries accept at most `825d`. Changing it is applied
+     * in place, without restarts, unless the generated CA must be reissued because it would expire first.
+     * @default `365d` with cert-manager, otherwise `4y`; a stack that is older than this setting keeps `825d`
      */
     tlsLifetime?: pulumi.Input<string>;
+    /**
+     * With `tls: cert-manager`: the members' and the clients' keys: `ECDSA-256`, `ECDSA-384`, `RSA-2048`, `RSA-3072` or
+     * `RSA-4096`. The CA keeps its key. Changing it is applied in place, without restarts; cert-manager reissues the
+     * certificates with new keys.
+     * @default `ECDSA-256`
+     */
+    tlsKeyAlgorithm?: pulumi.Input<EtcdTlsKeyAlgorithm>;
     /**
      * With `tls: generated`: the CA generations. The first signs, and all are trusted. To rotate the CA, apply `[1,2]`,
      * `[2,1]` and `[2]` in turn. With cert-manager: one number, which only a TLS migration changes. Each generation is

@@ -11,6 +11,21 @@ export const EtcdTls = {
 } as const;
 export type EtcdTls = (typeof EtcdTls)[keyof typeof EtcdTls];
 
+/** The algorithm and size of a private key. */
+export const EtcdTlsKeyAlgorithm = {
+    /** ECDSA on the curve P-256. */
+    Ecdsa256: "ECDSA-256",
+    /** ECDSA on the curve P-384. */
+    Ecdsa384: "ECDSA-384",
+    /** RSA with 2048 bits. */
+    Rsa2048: "RSA-2048",
+    /** RSA with 3072 bits. */
+    Rsa3072: "RSA-3072",
+    /** RSA with 4096 bits. */
+    Rsa4096: "RSA-4096",
+} as const;
+export type EtcdTlsKeyAlgorithm = (typeof EtcdTlsKeyAlgorithm)[keyof typeof EtcdTlsKeyAlgorithm];
+
 /** A stage of a TLS migration. */
 export const EtcdTlsStage = {
     /** The members accept the old and the new, and still use the old. */

@@ -69,6 +69,12 @@ export const ACCESS = {
         type: [4, true, null, {}, ["4y"]],
         range: ["", "4", "30m", "6y", "forever"],
     },
+    tlsKeyAlgorithm: {
+        good: [],
+        together: ["ECDSA-256", "ECDSA-384", "RSA-2048", "RSA-3072", "RSA-4096"],
+        type: [2048, true, null, { algorithm: "RSA" }],
+        range: ["", "RSA-1024", "ECDSA-2048", "Ed25519"],
+    },
     tlsExtraNames: {
         good: [[], ["etcd.example.org", "*.Example.org", "192.0.2.7", "2001:db8::1", "[2001:db8::2]"]],
         type: ["a.example", 1, null, {}, [1], [["a"]]],
@@ -119,6 +125,7 @@ export const ACCESS = {
                 orders: { access: [{ prefix: "/orders/" }, { key: "/shared", rights: "read" }], namespace: "shop" },
                 breakglass: { admin: true, generations: [2, 1] },
             },
+            { a: { admin: true, labels: { team: "shop" }, annotations: { "example.org/note": "a b" } } },
             { patroni: { login: "gateway", access: [{ prefix: "/service/" }] } },
             { a: { access: [{ prefix: "" }, { key: "a", rangeEnd: "b" }], admin: false, generations: [2] } },
         ],

@@ -115,6 +115,7 @@ export const DEFAULTS: Partial<EtcdOptions> = {
     tlsClientAuth: false,
     tlsExtraNames: [],
     tlsLifetime: undefined,
+    tlsKeyAlgorithm: undefined,
     tlsCaGenerations: [1],
     tlsMigration: undefined,
     externalHost: undefined,
