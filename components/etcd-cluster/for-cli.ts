@@ -9,6 +9,7 @@ export { pointSelector } from "./settings/formats/recovery-points";
 export { confirmationOf, type StorageTarget } from "./settings/formats/storage-target";
 export { TESTED_VERSIONS, versionOfImage } from "./settings/formats/versions";
 export type { EtcdOptions } from "./settings/options";
+export { CERT_MANAGER_LIFETIME_MS, renewalGraceMs } from "./settings/options/cert-manager-lifetime";
 export { resolve } from "./settings/options/resolve";
 export { KEYS } from "./settings/topics";
 export { FIRST_CA } from "./settings/topics/tls";

@@ -6,7 +6,7 @@ import { requiresTls } from "../../settings/formats/flags";
 import { TARGET_KEYS, type StorageTarget } from "../../settings/formats/storage-target";
 import { resolved, type Options } from "../../settings/options";
 import { FIRST_CA } from "../../settings/topics/tls";
-import type { EtcdTls, EtcdTlsMigration } from "../../settings/types/tls";
+import type { EtcdTls, EtcdTlsKeyAlgorithm, EtcdTlsMigration } from "../../settings/types/tls";
 
 /** The settings as a user would write them: empty and default lists are left out. */
 export interface PublishedSettings extends StorageTarget {
@@ -18,6 +18,7 @@ export interface PublishedSettings extends StorageTarget {
     tlsMigration?: EtcdTlsMigration;
     tlsClientAuth?: boolean;
     tlsLifetime?: string;
+    tlsKeyAlgorithm?: EtcdTlsKeyAlgorithm;
     tlsExtraNames?: string[];
     /** Set only if a flag requires TLS. `etcd-cluster` replaces the whole map, because the config may spell that flag differently. */
     etcdFlags?: Record<string, string>;
@@ -26,7 +27,15 @@ export interface PublishedSettings extends StorageTarget {
     clients: Record<string, { generations: number[] }>;
 }
 
-const TLS_KEYS = ["tlsSecret", "tlsIssuer", "tlsClientAuth", "tlsLifetime", "tlsExtraNames", "etcdFlags"] as const;
+const TLS_KEYS = [
+    "tlsSecret",
+    "tlsIssuer",
+    "tlsClientAuth",
+    "tlsLifetime",
+    "tlsKeyAlgorithm",
+    "tlsExtraNames",
+    "etcdFlags",
+] as const;
 
 export const settingsAnnotation = (options: Options): Record<string, pulumi.Input<string>> => ({
     [PUBLISHED_SETTINGS]: resolved(options, [...TARGET_KEYS, ...TLS_KEYS], (plain) => {
@@ -44,6 +53,7 @@ export const settingsAnnotation = (options: Options): Record<string, pulumi.Inpu
             tlsMigration: plain.tlsMigration,
             tlsClientAuth: plain.tlsClientAuth,
             tlsLifetime: plain.tlsLifetime,
+            tlsKeyAlgorithm: plain.tlsKeyAlgorithm,
             tlsExtraNames: tlsExtraNames.length > 0 ? tlsExtraNames : undefined,
             etcdFlags: Object.keys(etcdFlags).some(requiresTls) ? etcdFlags : undefined,
             certificateLogins: certificateLogins.length > 0 ? certificateLogins : undefined,
