@@ -18,6 +18,24 @@ describe("the members' certificate", () => {
         }
     });
 
+    it("holds up the rollout until it is Ready with the lifetime and key that are set", () => {
+        const stepWith = (env: Record<string, string>, ready: string): string[] =>
+            pod("rollout/rollout")
+                .with(env)
+                .has("tls/tls.crt")
+                .has("tls/ca.crt")
+                .has("tls/tls.key")
+                .run(
+                    `kube() { echo 'Ready ${ready} Reason "text"'; }
+                    cluster_state_read() { echo continues; return 1; }
+                    step || true; step || true`,
+                ).out;
+        const settings = { CERTIFICATE_SETTINGS: "RSA-2048" };
+        assert.deepEqual(stepWith(settings, "False"), []);
+        assert.deepEqual(stepWith(settings, "True"), ["continues"]);
+        assert.deepEqual(stepWith({}, "False"), ["continues", "continues"]);
+    });
+
     it("is polled every five seconds", () => {
         const { out } = pod("rollout/rollout").run(
             `clock_read() { NOW=$second; }

@@ -18,7 +18,7 @@ import { jobEnvironment, POD_UID, scriptEnvironment, WITH_KUBECTL } from "../pod
 import { variables } from "../pods/variables";
 import { rootLoginMounts, SECRET_MODE } from "../pods/volumes";
 import { migrationVariables } from "../storage/jobs";
-import { certificateObjects } from "../tls/cert-manager";
+import { certificateObjects, certificateSettings } from "../tls/cert-manager";
 import { settingsAnnotation } from "./published-settings";
 import { targetAnnotation } from "./running-version";
 
@@ -80,6 +80,7 @@ function rolloutPod(
             MAX_REPLICAS: String(MAX_REPLICAS),
             // Unlike the provider, the rollout can report why a certificate was not issued. The members' comes last.
             CERTIFICATES: awaitsCertificate(options) && certificateObjects(options).join(" "),
+            CERTIFICATE_SETTINGS: awaitsCertificate(options) && certificateSettings(options),
             // Identifies the desired users and permissions without their passwords; see scripts/rollout/logins.sh.
             LOGINS: logins && pulumi.all(logins.users).apply((names) => [hash(clients), ...names].join(" ")),
         }),

@@ -9,6 +9,12 @@ certificate_is_mounted() {
     [ -s "$TLS_DIR/tls.crt" ] && [ -s "$TLS_DIR/ca.crt" ] && [ -s "$TLS_DIR/tls.key" ]
 }
 
+# certificate_is_pending: whether the issuer has yet to accept the lifetime or key in CERTIFICATE_SETTINGS. The previous certificate
+# stays mounted if it refuses, so only the Certificate's status shows that.
+certificate_is_pending() {
+    [ -n "${CERTIFICATE_SETTINGS:-}" ] && [ ! -e "$STATE_DIR/certified" ]
+}
+
 # certificate_poll: checks the Certificates every few seconds, and writes the result to the status and the causes file.
 certificate_poll() {
     local name why=''
@@ -29,9 +35,13 @@ certificate_poll() {
     log_status "waiting for the kubelet to mount the certificate"
 }
 
-# certificate_read NAME: writes the Certificate's conditions to the certificate file: TYPE STATUS REASON "TEXT".
+# certificate_read NAME: writes the Certificate's conditions to the certificate file: TYPE STATUS REASON "TEXT". It leaves out
+# the conditions that describe a previous spec.
 certificate_read() {
-    kube get certificates.cert-manager.io "$1" -o 'go-template={{range .status.conditions}}{{.type}} {{.status}} {{.reason}} {{printf "%q" .message}}{{"\n"}}{{end}}' >"$SCRATCH_DIR/certificate"
+    local template
+    # shellcheck disable=SC2016 # the $ signs belong to the template
+    template='{{$g := .metadata.generation}}{{range .status.conditions}}{{if eq (or .observedGeneration $g) $g}}{{.type}} {{.status}} {{.reason}} {{printf "%q" .message}}{{"\n"}}{{end}}{{end}}'
+    kube get certificates.cert-manager.io "$1" -o "go-template=$template" >"$SCRATCH_DIR/certificate"
 }
 
 # certificate_problem NAME: prints why the Certificate is not issued, from its latest CertificateRequest or else its own status.

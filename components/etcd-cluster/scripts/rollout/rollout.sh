@@ -98,7 +98,7 @@ made_progress() {
 # step: reads the state and takes at most one action. Succeeds when the rollout is done.
 step() {
     local ordinal why warning
-    if ! certificate_is_mounted; then
+    if ! certificate_is_mounted || certificate_is_pending; then
         certificate_poll
         abort_if_terminal
         return 1
