@@ -36,8 +36,10 @@ export async function readResumedSettings(cluster: Cluster, recorded: Settings):
     if (text === undefined) {
         return recorded;
     }
-    const { tlsClientAuth, tlsLifetime, tlsExtraNames, etcdFlags, certificateLogins } = JSON.parse(text) as Settings;
-    return { ...recorded, tlsClientAuth, tlsLifetime, tlsExtraNames, etcdFlags, certificateLogins };
+    const { tlsClientAuth, tlsLifetime, tlsKeyAlgorithm, tlsExtraNames, etcdFlags, certificateLogins } = JSON.parse(
+        text,
+    ) as Settings;
+    return { ...recorded, tlsClientAuth, tlsLifetime, tlsKeyAlgorithm, tlsExtraNames, etcdFlags, certificateLogins };
 }
 
 /** The decoded keys of a Secret. Empty if it does not exist. */

@@ -1,14 +1,31 @@
 /** The settings that only some TLS modes accept. Left in the config, they would make the preview refuse a migration's last step. */
-import { requiresTls } from "../../components/etcd-cluster/for-cli";
+import {
+    CERT_MANAGER_LIFETIME_MS,
+    millisecondsIn,
+    requiresTls,
+    type EtcdTls,
+} from "../../components/etcd-cluster/for-cli";
 import { Refusal } from "../support/errors";
 import type { Settings, Step } from "./procedure";
 
-/** Removes the settings that the step's modes refuse, and names them in its effect. */
-export function withoutConflicts(step: Step): Step {
+/**
+ * The mode that `tlsLifetime` was chosen for, which is the older one in a migration. Another mode must not inherit the value: an
+ * issuer may refuse years, and nothing would renew a generated certificate within days.
+ */
+function ownerOfLifetime({ tls, tlsMigration, tlsLifetime }: Settings): EtcdTls {
+    const issuing = [tlsMigration?.from, tls].filter((mode) => mode === "generated" || mode === "cert-manager");
+    // Beside generated certificates, cert-manager ignores a lifetime above its default.
+    const isLong = tlsLifetime !== undefined && millisecondsIn(tlsLifetime) > CERT_MANAGER_LIFETIME_MS;
+    return isLong && issuing.includes("generated") ? "generated" : (issuing[0] ?? tls);
+}
+
+/** Removes the settings that do not belong to the step's modes, and names them in its effect. The step starts from `before`. */
+export function withoutConflicts(step: Step, before: Settings): Step {
     const settings = { ...step.settings };
     const modes = [settings.tls, settings.tlsMigration?.from];
     const accepted = [
-        ["tlsLifetime", modes.includes("generated")],
+        ["tlsLifetime", modes.includes(ownerOfLifetime(before))],
+        ["tlsKeyAlgorithm", modes.includes("cert-manager")],
         ["tlsExtraNames", modes.includes("generated") || modes.includes("cert-manager")],
         ["tlsClientAuth", settings.tls !== "off"],
     ] as const;

@@ -40,7 +40,7 @@ export function tlsMigration(tls: EtcdTls, { secret, issuer }: { secret?: string
                 refuseCertificateLogins(settings);
             }
             const step = nextStep(settings, target, cluster);
-            return step && withoutConflicts(step);
+            return step && withoutConflicts(step, settings);
         },
     };
 }

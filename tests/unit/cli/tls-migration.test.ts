@@ -54,6 +54,43 @@ describe("migrate tls", () => {
         assert.deepEqual(migrate(SECRET, prepared), { tls: "secret", tlsSecret: "a" });
     });
 
+    it("does not carry a lifetime between generated certificates and cert-manager, from any stage", () => {
+        for (const [from, tls, tlsLifetime] of [
+            ["generated", "cert-manager", "4y"],
+            ["generated", "cert-manager", "30d"],
+            ["cert-manager", "generated", "30d"],
+        ] as const) {
+            const forward = tlsMigration(tls, {});
+            assert.deepEqual(migrate(forward, { tls: from, tlsLifetime }), { tls, tlsCaGenerations: [2] });
+            for (const stage of ["prepare", "switch"] as const) {
+                const paused = { tls, tlsLifetime, tlsCaGenerations: [2], tlsMigration: { stage, from } };
+                assert.deepEqual(migrate(forward, paused), { tls, tlsCaGenerations: [2] });
+                assert.deepEqual(migrate(tlsMigration(from, {}), paused), { tls: from, tlsLifetime });
+            }
+        }
+    });
+
+    it("does not carry a lifetime that was set for the generated certificates during the migration", () => {
+        const tlsLifetime = "4y";
+        const fromOff: EtcdClusterArgs = { tlsLifetime, tlsMigration: { stage: "prepare", from: "off" } };
+        const fromIssuer: EtcdClusterArgs = {
+            tlsLifetime,
+            tlsCaGenerations: [2],
+            tlsMigration: { stage: "prepare", from: "cert-manager" },
+        };
+        for (const paused of [fromOff, fromIssuer]) {
+            assert.deepEqual(migrate(tlsMigration("cert-manager", {}), paused), { tls: "cert-manager" });
+            assert.equal(migrate(tlsMigration("generated", {}), paused).tlsLifetime, tlsLifetime);
+        }
+    });
+
+    it("keeps the lifetime and the key algorithm between issuers, and removes them with cert-manager", () => {
+        const args: EtcdClusterArgs = { tls: "cert-manager", tlsLifetime: "2y", tlsKeyAlgorithm: "RSA-2048" };
+        const moved = migrate(tlsMigration("cert-manager", { issuer: "company" }), args);
+        assert.deepEqual(moved, { ...args, tlsIssuer: "company", tlsCaGenerations: [2] });
+        assert.deepEqual(migrate(SECRET, args), { tls: "secret", tlsSecret: "a" });
+    });
+
     it("keeps them until the last step, and names them in the plan", () => {
         const removed = planSteps(OFF, published(DEPENDENT), cluster).map(({ effect }) => effect.split("removed: ")[1]);
         assert.deepEqual(removed, [
@@ -64,8 +101,8 @@ describe("migrate tls", () => {
     });
 
     it("reads them again after a pause", async () => {
-        const paused: EtcdClusterArgs = { tlsMigration: { stage: "prepare", from: "off" } };
-        const current = { ...paused, tlsLifetime: "2y" };
+        const paused: EtcdClusterArgs = { tls: "cert-manager", tlsMigration: { stage: "prepare", from: "off" } };
+        const current: EtcdClusterArgs = { ...paused, tlsLifetime: "2y", tlsKeyAlgorithm: "RSA-2048" };
         const job = { metadata: { annotations: settingsAnnotation(validated(current)) } };
         const live = { names: cluster.names, get: async () => job } as unknown as Cluster;
         const resumed = await readResumedSettings(live, published({ ...paused, tlsExtraNames: ["old.example.org"] }));
