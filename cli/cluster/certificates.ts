@@ -1,5 +1,13 @@
 /** The certificates' expiry dates. The pods report the mounted certificates, and the Pulumi program publishes the issued ones. */
-import { CURRENT_CA, EXPIRIES, INHERITED_LIFETIME, PREVIOUS_CA } from "../../components/etcd-cluster/for-cli";
+import {
+    CURRENT_CA,
+    EXPIRIES,
+    INHERITED_LIFETIME,
+    PREVIOUS_CA,
+    PUBLISHED_SETTINGS,
+    renewalGraceMs,
+    type PublishedSettings,
+} from "../../components/etcd-cluster/for-cli";
 import { printable } from "../support/output";
 import { findObject, type View } from "./view";
 
@@ -7,6 +15,8 @@ export interface Expiry {
     /** The certificate's name in messages, such as "the CA". */
     certificate: string;
     ends: Date;
+    /** Set only for the certificate that a member has mounted. */
+    begins?: Date;
 }
 
 const publishedBy = (view: View): Record<string, string> =>
@@ -28,7 +38,11 @@ const soonestFirst = (all: Partial<Expiry>[]): Expiry[] =>
 export const mountedExpiries = ({ members }: View): Expiry[] =>
     soonestFirst(
         members.flatMap(({ report }) => [
-            { certificate: "the members' certificate", ends: report?.certificateEnds },
+            {
+                certificate: "the members' certificate",
+                begins: report?.certificateBegins,
+                ends: report?.certificateEnds,
+            },
             { certificate: CURRENT_CA, ends: report?.caEnds },
         ]),
     );
@@ -44,15 +58,31 @@ export const findFirstExpiry = (view: View, now: Date): Expiry | undefined => al
 /** The threshold of the alert EtcdCertificateEnds. */
 const WARNING_MS = 30 * 86_400_000;
 
-/**
- * Whether the certificate expires soon and is due. `pulumi up` renews with half the lifetime left, and cert-manager with a third.
- * The clients' certificates last as long as the members'.
- */
-export function needsRenewal(view: View, { certificate, ends }: Expiry, now: Date): boolean {
+/** Whether the certificate expires soon and is due. */
+export const needsRenewal = (view: View, expiry: Expiry, now: Date): boolean =>
+    +expiry.ends - +now < Math.min(WARNING_MS, timeLeftWhenDue(view, expiry));
+
+/** cert-manager renews with a third of the lifetime left. `pulumi up` renews the certificates that it publishes with half. */
+function timeLeftWhenDue(view: View, { certificate, begins, ends }: Expiry): number {
+    if (begins) {
+        const lifetime = +ends - +begins;
+        return lifetime / 3 - renewalGraceMs(lifetime);
+    }
+    // The generated certificates all last as long as the members'.
     const own = view.members.find(({ report }) => report?.certificateBegins)?.report;
     const isCa = certificate === CURRENT_CA || certificate === PREVIOUS_CA;
-    const lifetime = own && !isCa ? +own.certificateEnds! - +own.certificateBegins! : Infinity;
-    return +ends - +now < Math.min(WARNING_MS, lifetime * (issued(view).length > 0 ? 0.5 : 0.33));
+    return own && !isCa ? (+own.certificateEnds! - +own.certificateBegins!) / 2 : Infinity;
+}
+
+/** Whether the members present a certificate from cert-manager, according to the last rollout. */
+export function usesCertManager(view: View): boolean {
+    const text = findObject(view, "Job", view.cluster.names.rollout)?.metadata?.annotations?.[PUBLISHED_SETTINGS];
+    try {
+        const { tls, tlsMigration } = JSON.parse(text ?? "{}") as Partial<PublishedSettings>;
+        return (tlsMigration?.stage === "prepare" ? tlsMigration.from : tls) === "cert-manager";
+    } catch {
+        return false;
+    }
 }
 
 /** Whether the stack is older than `tlsLifetime`, and has not set it. */

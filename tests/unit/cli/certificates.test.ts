@@ -4,7 +4,9 @@ import assert from "node:assert/strict";
 import { findFirstExpiry } from "../../../cli/cluster/certificates";
 import { parseReport } from "../../../cli/cluster/pod-report";
 import { findReplacement } from "../../../cli/cluster/replacement";
+import type { View } from "../../../cli/cluster/view";
 import { diagnose } from "../../../cli/doctor/diagnose";
+import { PUBLISHED_SETTINGS } from "../../../components/etcd-cluster/names";
 import { member, view } from "../../support/unit/cli-view";
 import { TestCa } from "../../support/shell/tls";
 
@@ -51,6 +53,37 @@ describe("the certificate that expires first", () => {
         const { certificateEnds, caEnds } = parseReport(`${files["tls.crt"]}\n${other.pem}\n${own.pem}`);
         assert.equal(Math.round((+certificateEnds! - +caEnds!) / DAY), 1);
         assert.equal(parseReport(`${files["tls.crt"]}\n${other.pem}`).caEnds, undefined);
+    });
+});
+
+describe("a short-lived certificate from cert-manager", () => {
+    const MINUTE = 60_000;
+    const lasting = (minutes: number) => ({
+        certificateBegins: new Date(0),
+        certificateEnds: new Date(minutes * MINUTE),
+    });
+    const rollout = {
+        kind: "Job",
+        metadata: { name: "db-rollout", annotations: { [PUBLISHED_SETTINGS]: '{"tls":"cert-manager"}' } },
+    };
+    const foundAt = (reading: View, minute: number) =>
+        diagnose(reading, [], new Date(minute * MINUTE)).find(({ id }) => id.startsWith("certificate"));
+
+    it("is reported once its renewal is overdue, with a command that shows why", () => {
+        const reading = view([member(0, lasting(60))], { objects: [rollout] });
+        assert.equal(foundAt(reading, 43), undefined, "the kubelet has not mounted the new one yet");
+        for (const minute of [46, 61]) {
+            assert.match(foundAt(reading, minute)!.next, /describe certificates.cert-manager.io/);
+        }
+    });
+
+    it("is judged by its own lifetime while another member still has the previous one", () => {
+        assert.equal(foundAt(view([member(0, lasting(500_000)), member(1, lasting(60))]), 1), undefined);
+    });
+
+    it("is not due at half its life, although a migration still has generated certificates", () => {
+        const reading = { ...publishing({ "the CA": 3000 }), members: [member(0, lasting(60))] };
+        assert.equal(foundAt(reading, 35), undefined);
     });
 });
 

@@ -425,6 +425,22 @@ const CASES: Case[] = [
         args: CERT_MANAGER,
         fire: ["EtcdCertificateEnds warning"],
     },
+    ...[3, 6].map((overdue) => {
+        const lastEvaluation = MINUTES - 5;
+        const inMinutes = (minutes: number): number => ((lastEvaluation - overdue + minutes) * 60) / DAY;
+        return {
+            what: `cert-manager is ${overdue} minutes late with a certificate of one hour`,
+            series: { ...HEALTHY, ...issued(inMinutes(20)), ...issued(inMinutes(0), "namespace", "renewal") },
+            args: { ...CERT_MANAGER, tlsLifetime: "1h" },
+            fire: overdue > 5 ? ["EtcdCertificateEnds critical", "EtcdCertificateEnds warning"] : [],
+        };
+    }),
+    {
+        what: "cert-manager does not renew during a migration to another mode",
+        series: { ...HEALTHY, ...issued(29) },
+        args: { tls: "secret", tlsSecret: "a", tlsMigration: { stage: "prepare", from: "cert-manager" } },
+        fire: ["EtcdCertificateEnds warning"],
+    },
     {
         what: "cert-manager does not renew",
         series: { ...HEALTHY, ...issued(29) },

@@ -1,6 +1,8 @@
 /** Alerts on what must happen in time: rollouts, renewals of certificates, and backups. */
 import { clientCertificateName, CURRENT_CA, namesOf, PREVIOUS_CA } from "../../names";
 import type { Options } from "../../settings/options";
+import { certManagerLifetimeMs, renewalGraceMs } from "../../settings/options/cert-manager-lifetime";
+import { certificateSources } from "../../settings/options/tls-sources";
 import { millisecondsIn } from "../../settings/values/durations";
 import { certificateObjects } from "../tls/cert-manager";
 import type { Expiries } from "../tls/expiries";
@@ -65,10 +67,14 @@ function fixedDate(certificate: string, end: string, lifetime?: string): string 
 }
 
 /** A certificate from cert-manager may last a month or less, so the alert counts it only if its renewal is overdue. */
-function fromCertManager(options: Options, namespace: string): string[] {
-    const { tls, name, layout } = options;
+function fromCertManager(options: Options<"tlsLifetime">, namespace: string): string[] {
+    const { name, layout } = options;
+    const sources = certificateSources(options, "cert-manager");
+    if (sources.length === 0) {
+        return [];
+    }
     const own = [
-        ...certificateObjects(options),
+        ...sources.flatMap(certificateObjects),
         ...layout.clients.map((client) => clientCertificateName(name, client.name)),
     ];
     const elsewhere = layout.clients.filter((client) => typeof client.namespace === "string");
@@ -80,8 +86,9 @@ function fromCertManager(options: Options, namespace: string): string[] {
     );
     const times = (time: "expiration" | "renewal") =>
         `min by (name) (${matchers.map((each) => `certmanager_certificate_${time}_timestamp_seconds{${each}}`).join(" or ")})`;
-    const overdue = `${times("expiration")} unless ${times("renewal")} > time() - 3600`;
-    return tls === "cert-manager" ? [`label_replace(${overdue}, "certificate", "Certificate $1", "name", "(.*)")`] : [];
+    const grace = Math.floor(renewalGraceMs(certManagerLifetimeMs(sources[0]!)) / 1000);
+    const overdue = `${times("expiration")} unless ${times("renewal")} > time() - ${grace}`;
+    return [`label_replace(${overdue}, "certificate", "Certificate $1", "name", "(.*)")`];
 }
 
 /** Alerts on the latest backup results. These metrics carry their own namespace and cluster labels. */
