@@ -241,7 +241,7 @@ config:
     description: "More host names and IP addresses for the members' certificate. [] means none. A change is applied in place, without restarts; the new certificate is served within a minute or two. Example: pulumi config set --path 'tlsExtraNames[0]' etcd.example.org."
   tlsLifetime:
     default: ""
-    description: "With tls: generated or cert-manager: how long the members' and the clients' certificates are valid. Empty means 365d with cert-manager, otherwise 4y; a stack that is older than this setting keeps 825d. A change is applied in place, without restarts, unless the generated CA must be reissued because it would expire first."
+    description: "With tls: generated or tls: cert-manager: how long the members' and the clients' certificates are valid. Empty means 365d with cert-manager, otherwise 4y; a stack that is older than this setting keeps 825d. A change is applied in place, without restarts, unless the generated CA must be reissued because it would expire first."
   tlsKeyAlgorithm:
     default: ""
     description: "With tls: cert-manager: the members' and the clients' keys: ECDSA-256, ECDSA-384, RSA-2048, RSA-3072 or RSA-4096. Empty means ECDSA-256. A change is applied in place, without restarts; cert-manager reissues the certificates with new keys."

@@ -93,7 +93,7 @@ export const TLS = {
         ...period("1h", "5y", "4y"),
         defaultText: "`365d` with cert-manager, otherwise `4y`; a stack that is older than this setting keeps `825d`",
         description:
-            "With `tls: generated` or `cert-manager`: how long the members' and the clients' certificates are valid",
+            "With `tls: generated` or `tls: cert-manager`: how long the members' and the clients' certificates are valid",
         details:
             "From `1h` to `5y`. The first `pulumi up` after a year renews generated ones, or after half their life if that is shorter. cert-manager renews its own after two thirds. Apple's TLS libraries accept at most `825d`",
         examples: ["825d", "5y"],

@@ -526,10 +526,10 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      */
     tlsExtraNames?: pulumi.Input<pulumi.Input<string>[]>;
     /**
-     * With `tls: generated` or `cert-manager`: how long the members' and the clients' certificates are valid. From `1h`
-     * to `5y`. The first `pulumi up` after a year renews generated ones, or after half their life if that is shorter.
-     * cert-manager renews its own after two thirds. Apple's TLS libraries accept at most `825d`. Changing it is applied
-     * in place, without restarts, unless the generated CA must be reissued because it would expire first.
+     * With `tls: generated` or `tls: cert-manager`: how long the members' and the clients' certificates are valid. From
+     * `1h` to `5y`. The first `pulumi up` after a year renews generated ones, or after half their life if that is
+     * shorter. cert-manager renews its own after two thirds. Apple's TLS libraries accept at most `825d`. Changing it
+     * is applied in place, without restarts, unless the generated CA must be reissued because it would expire first.
      * @default `365d` with cert-manager, otherwise `4y`; a stack that is older than this setting keeps `825d`
      */
     tlsLifetime?: pulumi.Input<string>;
