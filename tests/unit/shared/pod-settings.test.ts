@@ -297,7 +297,7 @@ describe("the pod settings", () => {
         assert.match(three!, /^pod\.containers\.etcd\.env\.ETCDCTL_API: Remove it: .*etcdFlags/);
         assert.deepEqual(more, []);
         const fields =
-            "serviceAccountName serviceAccount automountServiceAccountToken hostname subdomain hostNetwork hostPID shareProcessNamespace nodeName dnsPolicy enableServiceLinks activeDeadlineSeconds ephemeralContainers";
+            "serviceAccountName serviceAccount hostname subdomain hostNetwork hostPID shareProcessNamespace nodeName dnsPolicy enableServiceLinks activeDeadlineSeconds ephemeralContainers";
         for (const field of fields.split(" ")) {
             assert.equal(refused({ [field]: true }).length, 1, field);
         }

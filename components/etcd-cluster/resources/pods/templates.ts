@@ -13,15 +13,17 @@ import type { Options, OptionsIn } from "../../settings/options";
 import { labelled } from "../shared/metadata";
 import { affinityOfJobs } from "./job-affinity";
 import { merged } from "./merge";
+import { TOKEN_MOUNT, tokenVolume } from "./volumes";
 
 type Template = k8s.types.input.core.v1.PodTemplateSpec;
 type Spec = k8s.types.input.core.v1.PodSpec;
+type Container = k8s.types.input.core.v1.Container;
 
 /** A pod template before the user's settings are applied. Only its leaf values can be Outputs. */
 export interface BaseTemplate {
     metadata: { labels: Record<string, string>; annotations?: Record<string, pulumi.Input<string>> };
     spec: Omit<Spec, "containers" | "volumes"> & {
-        containers: k8s.types.input.core.v1.Container[];
+        containers: Container[];
         volumes: k8s.types.input.core.v1.Volume[];
     };
 }
@@ -79,6 +81,8 @@ function withPodSettings(
     { metadata, spec }: BaseTemplate,
     own: OwnSettings,
 ): Template {
+    const { automountServiceAccountToken: mayAutomount = true } = options.pod;
+    const base = mayAutomount ? spec : withoutAutomount(spec);
     const overrides = [
         applicableTo(spec, own.pod),
         Object.keys(own.affinity).length === 0 ? {} : { affinity: own.affinity },
@@ -101,7 +105,26 @@ function withPodSettings(
                 ...metadata.annotations,
             },
         },
-        spec: overrides.reduce(merged, withScheduling(options, spec) as never) as unknown as Spec,
+        spec: overrides.reduce(merged, withScheduling(options, base) as never) as unknown as Spec,
+    };
+}
+
+/** Replaces the token that Kubernetes mounts into every container with a projected one, for the containers that run a script. */
+function withoutAutomount(spec: BaseTemplate["spec"]): Spec {
+    if (!spec.automountServiceAccountToken) {
+        return spec;
+    }
+    const withToken = (container: Container): Container => {
+        const mounts = container.volumeMounts as k8s.types.input.core.v1.VolumeMount[];
+        const runsScript = mounts.some(({ name }) => name === "scripts");
+        return runsScript ? { ...container, volumeMounts: [...mounts, TOKEN_MOUNT] } : container;
+    };
+    return {
+        ...spec,
+        automountServiceAccountToken: false,
+        initContainers: (spec.initContainers as Container[]).map(withToken),
+        containers: spec.containers.map(withToken),
+        volumes: [...spec.volumes, tokenVolume()],
     };
 }
 
@@ -133,6 +156,8 @@ function applicableTo(spec: BaseTemplate["spec"], pod: OwnSettings["pod"]): Reco
         list?.filter(({ name }) => !builtIn.includes(name) || (existing as Named[]).some((each) => each.name === name));
     return {
         ...pod,
+        // The value true must not give a token to a pod that has none by default.
+        automountServiceAccountToken: undefined,
         containers: applicable(pod.containers, spec.containers, RESERVED_CONTAINERS),
         initContainers: applicable(pod.initContainers, spec.initContainers, RESERVED_INIT_CONTAINERS),
     };

@@ -1,6 +1,6 @@
 /** Refuses pod overrides that would break the scripts or that belong in another setting. */
 import type { Options } from "../options";
-import { isInteger, isRecord } from "../values/checks";
+import { isBoolean, isInteger, isRecord } from "../values/checks";
 import { HIDDEN, type Problem } from "../values/problem";
 import {
     ALLOWED_CONTAINER_FIELDS,
@@ -28,6 +28,7 @@ export function podRefusals({ pod }: Options<"pod">): Problem[] {
             refused(`pod.${field}`, parts[field], reason),
         ),
         ...gracePeriod(parts.terminationGracePeriodSeconds),
+        ...automount(parts.automountServiceAccountToken),
         ...listOf(parts.volumes).flatMap(({ name }) =>
             RESERVED_VOLUMES.includes(name)
                 ? refused(`pod.volumes.${name}`, name, "the program has a volume of this name, so choose another")
@@ -52,6 +53,11 @@ function gracePeriod(value: unknown): Problem[] {
     const isValid = value === undefined || isInteger(GRACE_SECONDS, 86_400)(value);
     const allowed = `an integer from ${GRACE_SECONDS} to 86400, because a member can take ${GRACE_SECONDS} s to leave the cluster`;
     return isValid ? [] : [{ key: "pod.terminationGracePeriodSeconds", value, allowed }];
+}
+
+function automount(value: unknown): Problem[] {
+    const isValid = value === undefined || isBoolean(value);
+    return isValid ? [] : [{ key: "pod.automountServiceAccountToken", value, allowed: "true or false" }];
 }
 
 function container(list: string, each: Plain & { name: string }, sameKind: string[], otherKind: string[]): Problem[] {

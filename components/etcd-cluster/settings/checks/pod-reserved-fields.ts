@@ -8,7 +8,6 @@ export const RESERVED_POD_FIELDS: Record<string, string> = {
     restartPolicy: "members must always restart, and a Job's pod must run only once",
     serviceAccountName: ACCOUNTS,
     serviceAccount: ACCOUNTS,
-    automountServiceAccountToken: "the scripts call the API server",
     hostname: NAMES,
     hostnameOverride: NAMES,
     subdomain: NAMES,

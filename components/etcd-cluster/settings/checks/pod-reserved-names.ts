@@ -36,13 +36,13 @@ export const RESERVED_INIT_CONTAINERS = [
 ];
 
 export const RESERVED_VOLUMES = [
-    ...[PVC_TEMPLATE, "toolbox", "state", "scripts", "root-password", "jwt-key", "tls"],
+    ...[PVC_TEMPLATE, "toolbox", "state", "scripts", "root-password", "jwt-key", "tls", "account"],
     // The rollout's list of users to create.
     "clients",
     // Migrations.
     ...["other-tls", "test-volume"],
     // Backup pods.
-    ...["work", "store", "backup", "backup-key", "results", "account", "archiver"],
+    ...["work", "store", "backup", "backup-key", "results", "archiver"],
 ];
 /** Volumes that the user's containers must not mount: the data, the scripts' tools and state, and the token key. */
 export const PRIVATE_VOLUMES = [PVC_TEMPLATE, "toolbox", "state", "jwt-key"];

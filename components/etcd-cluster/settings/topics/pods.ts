@@ -171,7 +171,7 @@ export const PODS = {
         fallback: {},
         description: "Partial PodSpec merged last into all pods. Fields that the scripts depend on are refused",
         details:
-            "Maps are merged. Containers, init containers, volumes, environment variables and pull Secrets are merged by name, mounts by path, and host aliases by IP address; other lists are replaced. Additional containers go only into member pods, because they would keep a Job from finishing. Additional init containers and volumes go into all pods",
+            "Maps are merged. Containers, init containers, volumes, environment variables and pull Secrets are merged by name, mounts by path, and host aliases by IP address; other lists are replaced. Additional containers go only into member pods, because they would keep a Job from finishing. Additional init containers and volumes go into all pods. With `automountServiceAccountToken: false`, the containers that run the scripts get a projected token",
         examples: [{ terminationGracePeriodSeconds: 200 }],
         change: RESTARTS,
     },
