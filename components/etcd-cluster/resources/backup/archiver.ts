@@ -13,7 +13,7 @@ import { FORCED, metadata, NOT_AWAITED } from "../shared/metadata";
 import { programVolume } from "./archiver-bundle";
 import { courier, programContainer, programTools } from "./archiver-containers";
 import { metricsPolicy } from "./policies";
-import { backupAccount, RESTORING_KEYS, storePod, withBackup, withWorkSpace, type RestoringOptions } from "./store-pod";
+import { backupAccount, RESTORING_KEYS, storePod, withBackup, withWorkSpace, workMebibytes, type RestoringOptions } from "./store-pod";
 
 /** The space that the archiver needs beyond a backup's: the verified copy, and the segments that wait during an outage of the store. */
 const extraMebibytes = ({ quotaBackendBytes }: RestoringOptions): number =>
@@ -70,6 +70,7 @@ function archiverPod(options: RestoringOptions, token: pulumi.Input<string>): k8
     ]);
     const store = courier(options, [...env, { name: "BASE_RESULTS", value: namesOf(name).backup }]);
     const probe = (path: string) => ({ httpGet: { path, port: METRICS_PORT }, timeoutSeconds: 10 });
+    const needed = workMebibytes(options) + extraMebibytes(options);
     const pod = {
         serviceAccountName: backupAccount(options),
         // Only the courier gets a token, to record each base like any backup.
@@ -80,7 +81,7 @@ function archiverPod(options: RestoringOptions, token: pulumi.Input<string>): k8
         initContainers: programTools(options),
         containers: [
             {
-                ...withWorkSpace(options, program, extraMebibytes(options)),
+                ...withWorkSpace(options, program, needed),
                 ports: [{ name: "metrics", containerPort: METRICS_PORT }],
                 readinessProbe: probe("/ready"),
                 livenessProbe: { ...probe("/status"), failureThreshold: 12 },
@@ -89,7 +90,7 @@ function archiverPod(options: RestoringOptions, token: pulumi.Input<string>): k8
         ],
         volumes: [programVolume(options), tokenVolume()],
     };
-    const { metadata: own, spec } = storePod(options, "archiver", pod) as {
+    const { metadata: own, spec } = storePod(options, "archiver", pod, needed) as {
         metadata: { annotations: object };
         spec: k8s.types.input.core.v1.PodSpec;
     };

@@ -21,6 +21,7 @@ import {
     storePod,
     withBackup,
     withWorkSpace,
+    workMebibytes,
     type RestoringOptions,
 } from "./store-pod";
 
@@ -71,11 +72,12 @@ export function backupPod(
     const etcdStep = (name: string): Container => etcdImageContainer(options, `backup/${name}.sh`, name, env);
     const storeStep = (name: string): Container =>
         storeContainer(options, `backup/${name}.sh`, name, [...env, ...retention(options.backup)]);
-    return storePod(options, "backup", {
+    const pod = {
         serviceAccountName: backupAccount(options),
         initContainers: [withWorkSpace(options, etcdStep("save")), storeStep("copy"), etcdStep("verify")],
         containers: [storeStep("publish")],
-    });
+    };
+    return storePod(options, "backup", pod, workMebibytes(options));
 }
 
 const lateness = (backup: Backup): Variables =>

@@ -29,6 +29,7 @@ import {
     withBackup,
     withWorkSpace,
     WORK,
+    workMebibytes,
     type RestoringOptions,
 } from "./store-pod";
 
@@ -96,7 +97,7 @@ export function restorePod(
         resources: withDefaultResources({ ...SMALL, limits: { memory: "256Mi" } }, options.helperResources),
         volumeMounts: [...scriptMounts, WORK, TOKEN_MOUNT],
     });
-    return storePod(options, "restore", {
+    const pod = {
         // A cloud identity belongs to one ServiceAccount, so a restore then runs as the backups do.
         serviceAccountName: hasIdentity(options.backup) ? backupAccount(options) : job,
         // Only `place` gets a token.
@@ -104,7 +105,8 @@ export function restorePod(
         initContainers: replays ? programTools(options) : [],
         containers: [...fetching, etcdImageContainer(options, "backup/prepare.sh", "prepare-backup", env), place],
         volumes: [tokenVolume(), ...(replays ? [programVolume(options)] : [])],
-    });
+    };
+    return storePod(options, "restore", pod, workMebibytes(options));
 }
 
 /** The backup of the data that a rollback replaces. It deletes nothing, because retention might delete the rollback's target. */

@@ -7,6 +7,7 @@ import { hasIdentity, type Backup } from "../../settings/formats/backup";
 import { withDefaultResources, type Resources } from "../../settings/formats/resources";
 import { resolved, type OptionKey, type Options, type OptionsIn } from "../../settings/options";
 import { goMemoryLimit } from "../../settings/options/sizing";
+import { canonicalSize, parseQuantity } from "../../settings/values/quantity";
 import { JOB_KEYS, jobPod, scriptContainer, volumesOf, type JobPod, type JobRole } from "../pods/job-pod";
 import type { Variables } from "../pods/variables";
 import { rootLoginMounts, scriptMounts, SECRET_MODE } from "../pods/volumes";
@@ -56,8 +57,20 @@ export const backupVolume = (claimName: string): { mount: Mount; volume: Volume 
     volume: { name: VOLUME.name, persistentVolumeClaim: { claimName } },
 });
 
+/**
+ * Only an explicit `ephemeralStorage` limits the work directory. The kubelet evicts a pod that exceeds the limit, so a value below
+ * the pod's need is raised.
+ */
+function workLimit({ ephemeralStorage = "0" }: Backup, neededMebibytes: number): { sizeLimit?: string } {
+    if (ephemeralStorage === "0") {
+        return {};
+    }
+    const isEnough = parseQuantity(ephemeralStorage)! >= neededMebibytes * 2 ** 20;
+    return { sizeLimit: canonicalSize(isEnough ? ephemeralStorage : `${neededMebibytes}Mi`) };
+}
+
 /** The store's mounts, each with its volume. A missing Secret is reported by the scripts, instead of blocking the pod. */
-function storeVolumes(backup: Backup): { mount: Mount; volume: Volume }[] {
+function storeVolumes(backup: Backup, neededMebibytes = 0): { mount: Mount; volume: Volume }[] {
     const secret = (mount: Mount, secretName: string | undefined) =>
         secretName === undefined
             ? []
@@ -68,7 +81,7 @@ function storeVolumes(backup: Backup): { mount: Mount; volume: Volume }[] {
                   },
               ];
     return [
-        { mount: WORK, volume: { name: WORK.name, emptyDir: {} } },
+        { mount: WORK, volume: { name: WORK.name, emptyDir: workLimit(backup, neededMebibytes) } },
         ...secret(CREDENTIALS, storeSecret(backup)),
         ...secret(KEYS, backup.encryptionKeySecret),
         ...(backup.volume === undefined ? [] : [backupVolume(backup.volume)]),
@@ -102,10 +115,17 @@ export function etcdImageContainer(options: RestoringOptions, script: string, na
     });
 }
 
+/** The work space that a backup or a restore needs if the database has reached its quota. */
+export const workMebibytes = ({ quotaBackendBytes }: RestoringOptions): number =>
+    Math.ceil((2 * quotaBackendBytes) / 2 ** 20) + EXTRA_WORK_MIB;
+
 /** Lets `container` request the ephemeral storage for the pod's work directory. */
-export function withWorkSpace(options: RestoringOptions, container: Container, moreMebibytes = 0): Container {
-    const needed = `${Math.ceil((2 * options.quotaBackendBytes) / 2 ** 20) + EXTRA_WORK_MIB + moreMebibytes}Mi`;
-    const size = String(options.backup.ephemeralStorage ?? needed);
+export function withWorkSpace(
+    options: RestoringOptions,
+    container: Container,
+    neededMebibytes = workMebibytes(options),
+): Container {
+    const size = String(options.backup.ephemeralStorage ?? `${neededMebibytes}Mi`);
     if (size === "0") {
         return container;
     }
@@ -122,11 +142,11 @@ export function withWorkSpace(options: RestoringOptions, container: Container, m
  * `fsGroup` would change the group of every file on `backup.volume`, so only backupVolumeJob sets it. Without that
  * group, the Secrets' files must be readable by every user of the pod.
  */
-export function storePod(options: StoreOptions, role: JobRole, pod: JobPod): k8s.types.input.core.v1.PodTemplateSpec {
+export function storePod(options: StoreOptions, role: JobRole, pod: JobPod, neededMebibytes = 0): k8s.types.input.core.v1.PodTemplateSpec {
     const { backup } = options;
     const labels: Record<string, string> =
         backup.azure && hasIdentity(backup) ? { "azure.workload.identity/use": "true" } : {};
-    const volumes = [...volumesOf(options, role, pod), ...storeVolumes(backup).map(({ volume }) => volume)];
+    const volumes = [...volumesOf(options, role, pod), ...storeVolumes(backup, neededMebibytes).map(({ volume }) => volume)];
     if (!mayOwnVolume(options)) {
         return jobPod(options, role, { ...pod, volumes }, labels);
     }

@@ -10,6 +10,9 @@ import { rootPasswordSecretName } from "../shared/secret";
 /** Only the pod's group can read the files. */
 export const SECRET_MODE = 0o440;
 
+/** Several times the size of all tools, because an eviction for exceeding it would ignore the disruption budget. */
+const TOOLBOX_LIMIT = "2Gi";
+
 type Mounts = k8s.types.input.core.v1.VolumeMount[];
 
 /** Where the scripts find certificates. */
@@ -61,7 +64,7 @@ export function podVolumes(
     certificateOptional = false,
 ): k8s.types.input.core.v1.Volume[] {
     const volumes: k8s.types.input.core.v1.Volume[] = [
-        { name: "toolbox", emptyDir: {} },
+        { name: "toolbox", emptyDir: { sizeLimit: TOOLBOX_LIMIT } },
         { name: "state", emptyDir: { medium: "Memory", sizeLimit: "32Mi" } },
         scriptsVolume(options, scripts),
         {

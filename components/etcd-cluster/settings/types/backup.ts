@@ -93,7 +93,7 @@ export interface EtcdBackup {
     check?: EtcdBackupCheck;
     /**
      * The ephemeral storage that backup and restore pods request, or `0` for none. Defaults to twice the database quota plus
-     * 256Mi.
+     * 256Mi. If you set it, it is also the `sizeLimit` of their work directory, but that limit is never below the default.
      */
     ephemeralStorage?: pulumi.Input<string>;
     /**
