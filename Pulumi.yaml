@@ -107,6 +107,9 @@ config:
   commonLabels:
     default: {}
     description: 'Additional labels of all objects and pods. PVCs get pvcLabels instead. {} means none. A change restarts one member at a time. Example: pulumi config set --path ''commonLabels["example.org/team"]'' platform.'
+  commonAnnotations:
+    default: {}
+    description: 'Annotations of all objects and pods. PVCs get pvcAnnotations instead. {} means none. A change restarts one member at a time. Example: pulumi config set --path ''commonAnnotations["example.org/team"]'' platform.'
   helperResources:
     default: {}
     description: "Requests and limits of init containers and Jobs. Omitted values keep their defaults. {} means requests of 50m or 100m CPU and 64Mi to 256Mi memory; memory limits from 128Mi up to etcd's. A change restarts one member at a time. Example: pulumi config set --path helperResources.limits.cpu 2."

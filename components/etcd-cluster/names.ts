@@ -30,6 +30,8 @@ export const STORAGE_SIZE = "etcd-cluster/storage-size";
 export const SCRIPTS_VERSION = "etcd-cluster/scripts-version";
 /** The StatefulSet's annotation with the URN of its component; see update/preflight/owner.ts. */
 export const OWNER = "etcd-cluster/owner";
+/** Matches the prefix of an annotation that instructs Pulumi, or that the program keeps its own records in. */
+export const RESERVED_PREFIX = /^([^/]+\.)?(pulumi\.com|etcd-cluster)\//;
 
 export const CURRENT_CA = "the CA";
 

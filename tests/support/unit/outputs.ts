@@ -49,6 +49,7 @@ export const FULL_ARGUMENTS = {
         priorityClassName: "hush-priority",
         podAnnotations: { note: "hush-note" },
         commonLabels: { owner: "hush-owner" },
+        commonAnnotations: { contact: "hush-contact" },
         affinity: "hard",
         storageClass: "hush-class",
         storageSelector: { disk: "hush-disk" },

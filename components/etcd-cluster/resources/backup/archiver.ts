@@ -9,11 +9,19 @@ import { awayFromMembers, scriptEnvironment } from "../pods/pod";
 import { variables } from "../pods/variables";
 import { TOKEN_MOUNT, tokenVolume } from "../pods/volumes";
 import type { Context, Stage } from "../shared/context";
-import { FORCED, metadata, NOT_AWAITED } from "../shared/metadata";
+import { annotationsOf, FORCED, metadata, NOT_AWAITED } from "../shared/metadata";
 import { programVolume } from "./archiver-bundle";
 import { courier, programContainer, programTools } from "./archiver-containers";
 import { metricsPolicy } from "./policies";
-import { backupAccount, RESTORING_KEYS, storePod, withBackup, withWorkSpace, workMebibytes, type RestoringOptions } from "./store-pod";
+import {
+    backupAccount,
+    RESTORING_KEYS,
+    storePod,
+    withBackup,
+    withWorkSpace,
+    workMebibytes,
+    type RestoringOptions,
+} from "./store-pod";
 
 /** The space that the archiver needs beyond a backup's: the verified copy, and the segments that wait during an outage of the store. */
 const extraMebibytes = ({ quotaBackendBytes }: RestoringOptions): number =>
@@ -43,7 +51,7 @@ function archiver(options: Options, token: pulumi.Input<string>): k8s.apps.v1.De
     return {
         metadata: {
             ...metadata(options, namesOf(options.name).archiver, labels, "archiver"),
-            annotations: { ...NOT_AWAITED, ...FORCED },
+            annotations: annotationsOf(options, { ...NOT_AWAITED, ...FORCED }),
         },
         spec: {
             replicas: 1,

@@ -13,7 +13,7 @@ import { JOB_KEYS, scriptContainer } from "../pods/job-pod";
 import { initContainers, podSecurity, scriptEnvironment } from "../pods/pod";
 import { jobTemplate } from "../pods/templates";
 import { podVolumes, scriptMounts } from "../pods/volumes";
-import { FORCED, metadata, NOT_AWAITED } from "../shared/metadata";
+import { annotationsOf, FORCED, metadata, NOT_AWAITED } from "../shared/metadata";
 import { scriptsFor } from "../shared/scripts";
 import { withBackup, type StoreOptions } from "./store-pod";
 
@@ -25,7 +25,7 @@ export function backupMetrics(options: Options, token: pulumi.Input<string>): k8
         // Nothing depends on this pod, so `pulumi up` does not wait for it.
         metadata: {
             ...metadata(options, namesOf(options.name).backupMetrics, labels, "backup-metrics"),
-            annotations: { ...NOT_AWAITED, ...FORCED },
+            annotations: annotationsOf(options, { ...NOT_AWAITED, ...FORCED }),
         },
         spec: {
             replicas: 1,

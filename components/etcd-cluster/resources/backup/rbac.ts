@@ -34,7 +34,10 @@ export function backupAccess(options: Options): Access {
     ];
     const { account, role, binding } = access(options, backup, rules);
     const annotations = options.layout.backup?.hasAccountAnnotations
-        ? withBackup(options, [], (plain) => plain.backup.serviceAccountAnnotations!)
+        ? withBackup(options, ["commonAnnotations"], (plain) => ({
+              ...plain.commonAnnotations,
+              ...plain.backup.serviceAccountAnnotations,
+          }))
         : undefined;
     const supplied = options.layout.backup?.hasOwnAccount ? [withBackup(options, [], backupAccount)] : [];
     // The gate keeps the program's own account, so a supplied one that is missing cannot hold up the members.

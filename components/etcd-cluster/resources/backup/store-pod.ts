@@ -142,11 +142,19 @@ export function withWorkSpace(
  * `fsGroup` would change the group of every file on `backup.volume`, so only backupVolumeJob sets it. Without that
  * group, the Secrets' files must be readable by every user of the pod.
  */
-export function storePod(options: StoreOptions, role: JobRole, pod: JobPod, neededMebibytes = 0): k8s.types.input.core.v1.PodTemplateSpec {
+export function storePod(
+    options: StoreOptions,
+    role: JobRole,
+    pod: JobPod,
+    neededMebibytes = 0,
+): k8s.types.input.core.v1.PodTemplateSpec {
     const { backup } = options;
     const labels: Record<string, string> =
         backup.azure && hasIdentity(backup) ? { "azure.workload.identity/use": "true" } : {};
-    const volumes = [...volumesOf(options, role, pod), ...storeVolumes(backup, neededMebibytes).map(({ volume }) => volume)];
+    const volumes = [
+        ...volumesOf(options, role, pod),
+        ...storeVolumes(backup, neededMebibytes).map(({ volume }) => volume),
+    ];
     if (!mayOwnVolume(options)) {
         return jobPod(options, role, { ...pod, volumes }, labels);
     }

@@ -8,7 +8,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { namesOf, RECORDED_STATE, RECOVER_FROM } from "../../names";
 import { input, resolved, type Options } from "../../settings/options";
-import { FORCED, metadata } from "../shared/metadata";
+import { annotationsOf, FORCED, metadata } from "../shared/metadata";
 import type { Permit } from "./bootstrap-permit";
 
 /** The scripts in scripts/lib/ read these annotations by name. */
@@ -28,7 +28,7 @@ export function requestConfigMap(
     return {
         metadata: {
             ...metadata(options, namesOf(options.name).recoveryRequest),
-            annotations: {
+            annotations: annotationsOf(options, {
                 ...FORCED,
                 [BOOTSTRAP_SIZE]: resolved(options, ["initialClusterSize"], ({ initialClusterSize }) =>
                     String(initialClusterSize),
@@ -47,7 +47,7 @@ export function requestConfigMap(
                 ...(request && { [RECOVER_FROM]: request }),
                 ...(acceptVolumes !== undefined && { [ACCEPT_VOLUMES]: acceptVolumes }),
                 ...(keptVolumes !== undefined && { [KEPT_VOLUMES]: keptVolumes }),
-            },
+            }),
         },
     };
 }

@@ -11,7 +11,7 @@ import { ownershipContainers } from "../adoption/ownership";
 import { awayFromMembers, initContainers, podSecurity } from "../pods/pod";
 import { MEMBER_POD_KEYS, memberTemplate } from "../pods/templates";
 import { etcdMounts, podVolumes } from "../pods/volumes";
-import { FORCED, metadata } from "../shared/metadata";
+import { annotationsOf, FORCED, metadata } from "../shared/metadata";
 import type { Scripts } from "../shared/scripts";
 import { pvcTemplate, type Volumes } from "../storage/template";
 import { CONTAINER_KEYS, etcdContainer } from "./etcd-container";
@@ -26,14 +26,14 @@ export function statefulSet(
     return {
         metadata: {
             ...metadata(options, names.statefulSet),
-            annotations: {
+            annotations: annotationsOf(options, {
                 ...FORCED,
                 ...(owner !== undefined && { [OWNER]: owner }),
                 // Do not wait for the pods here: they may need the rollout in order to become Ready.
                 "pulumi.com/waitFor": "jsonpath={.status.observedGeneration}",
                 // The size is kept outside the pod template, so that a resize restarts no member.
                 ...(volumes && { [STORAGE_SIZE]: volumes.resizedTo as pulumi.Output<string> }),
-            },
+            }),
         },
         spec: {
             replicas: options.replicas,

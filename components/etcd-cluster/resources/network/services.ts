@@ -6,7 +6,7 @@ import { withOrdinal } from "../../settings/formats/member-services";
 import { resolved, type Options, type OptionsIn } from "../../settings/options";
 import type { ClientServiceType, EtcdMemberServices } from "../../settings/types/network";
 import type { Plain } from "../../util/unresolved";
-import { FORCED, metadata } from "../shared/metadata";
+import { annotationsOf, FORCED, metadata } from "../shared/metadata";
 
 const MEMBER_PORTS = [
     { name: "client", port: CLIENT_PORT, targetPort: "client" },
@@ -36,7 +36,7 @@ export function stableService(options: Options, ordinal: number): k8s.core.v1.Se
     return {
         metadata: {
             ...metadata(options, podName(options.name, ordinal)),
-            annotations: providerAnnotations("ClusterIP"),
+            annotations: annotationsOf(options, providerAnnotations("ClusterIP")),
         },
         spec: {
             publishNotReadyAddresses: true,
@@ -69,8 +69,9 @@ export function clientService(options: Options): k8s.core.v1.ServiceArgs {
             ...metadata(options, namesOf(options.name).clientService),
             annotations: resolved(
                 options,
-                ["clientServiceType", "serviceAnnotations"],
-                ({ clientServiceType, serviceAnnotations }) => ({
+                ["clientServiceType", "commonAnnotations", "serviceAnnotations"],
+                ({ clientServiceType, commonAnnotations, serviceAnnotations }) => ({
+                    ...commonAnnotations,
                     ...providerAnnotations(clientServiceType),
                     ...serviceAnnotations,
                 }),
@@ -89,9 +90,10 @@ export function memberService(options: Options, ordinal: number): k8s.core.v1.Se
     return {
         metadata: {
             ...metadata(options, memberServiceName(options.name, ordinal)),
-            annotations: resolved(options, ["memberServices"], ({ memberServices }) =>
-                memberAnnotations(memberServices!, ordinal),
-            ),
+            annotations: resolved(options, ["commonAnnotations", "memberServices"], (plain) => ({
+                ...plain.commonAnnotations,
+                ...memberAnnotations(plain.memberServices!, ordinal),
+            })),
         },
         spec: resolved(options, [...TYPE_KEYS, "memberServices"], (plain) => ({
             ...typeSettings(plain, plain.memberServices!.type),

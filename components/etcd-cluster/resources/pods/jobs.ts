@@ -4,11 +4,10 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { namesOf } from "../../names";
 import type { Options } from "../../settings/options";
-import { FORCED, metadata, NOT_AWAITED, type Metadata } from "../shared/metadata";
+import { annotationsOf, FORCED, metadata, NOT_AWAITED, type Annotations, type Metadata } from "../shared/metadata";
 import { JOB_ROLES, type JobRole } from "./job-pod";
 
 type Template = pulumi.Input<k8s.types.input.core.v1.PodTemplateSpec>;
-type Annotations = Record<string, pulumi.Input<string>>;
 
 /** A backstop for a pod that never starts. The scripts give up sooner if they see no progress. */
 const DEADLINE_SECONDS = 1800;
@@ -41,13 +40,13 @@ export function awaitedJob(
         metadata: {
             ...metadataOf(options, role, name),
             // The next `pulumi up` reruns a failed Job.
-            annotations: {
+            annotations: annotationsOf(options, {
                 "pulumi.com/replaceUnready": "true",
                 "pulumi.com/timeoutSeconds": String(deadlineSeconds),
                 // While the provider waits for a deletion, it shows the Job's old warnings. Only two restores must never overlap.
                 ...(role !== "restore" && { "pulumi.com/deletionPropagationPolicy": "background" }),
                 ...annotations,
-            },
+            }),
         },
         spec: {
             // The scripts retry by themselves, so a second pod would fail in the same way. Exceeding the backoff limit is also
@@ -72,7 +71,7 @@ export function backgroundJob(
     state?: "suspended",
 ): k8s.batch.v1.JobArgs {
     // The pod that resumes the Job writes `suspend` too, so Pulumi must force its own value.
-    const annotations = { ...NOT_AWAITED, ...(state && FORCED) };
+    const annotations = annotationsOf(options, { ...NOT_AWAITED, ...(state && FORCED) });
     return {
         metadata: { ...metadataOf(options, role, name), annotations },
         spec: { ...(state && { suspend: true }), backoffLimit: ENDLESS_RETRIES, template },
@@ -87,9 +86,9 @@ export function cronJob(
     job: k8s.types.input.batch.v1.JobSpec,
 ): k8s.batch.v1.CronJobArgs {
     const own = metadataOf(options, role, name);
-    const jobTemplate = { metadata: { labels: own.labels }, spec: job };
+    const jobTemplate = { metadata: { labels: own.labels, annotations: annotationsOf(options) }, spec: job };
     return {
-        metadata: { ...own, annotations: FORCED },
+        metadata: own,
         spec: { startingDeadlineSeconds: STARTING_DEADLINE_SECONDS, ...schedule, jobTemplate },
     };
 }

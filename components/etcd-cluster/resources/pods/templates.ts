@@ -31,7 +31,7 @@ export interface BaseTemplate {
 type Named = { name: string };
 
 const POD_KEYS = [
-    ...(["commonLabels", "podLabels", "podAnnotations", "pod"] as const),
+    ...(["commonLabels", "commonAnnotations", "podLabels", "podAnnotations", "pod"] as const),
     ...(["imagePullSecrets", "tolerations", "nodeSelector", "priorityClassName"] as const),
     ...(["imagePullPolicy", "toolboxImage", "helperResources"] as const),
 ];
@@ -88,7 +88,7 @@ function withPodSettings(
         Object.keys(own.affinity).length === 0 ? {} : { affinity: own.affinity },
     ];
     const labels = labelled(options, { ...options.podLabels, ...own.labels }, component);
-    const annotations = { ...options.podAnnotations, ...own.annotations };
+    const annotations = { ...options.commonAnnotations, ...options.podAnnotations, ...own.annotations };
     const optOut = meshOptOut({ ...labels, ...annotations });
     return {
         metadata: {

@@ -3,16 +3,18 @@ import type * as pulumi from "@pulumi/pulumi";
 import { labelsOf } from "../../names";
 import { input, resolved, type Options } from "../../settings/options";
 
+export type Annotations = Record<string, pulumi.Input<string>>;
+
 export interface Metadata {
     name: pulumi.Input<string>;
     namespace: pulumi.Input<string>;
     labels: pulumi.Input<Record<string, string>>;
-    annotations?: Record<string, pulumi.Input<string>>;
+    annotations?: pulumi.Input<Annotations>;
 }
 
 /**
- * The object's name, namespace and labels, including the immutable selector labels, and the annotation FORCED. A caller that sets
- * other annotations must repeat FORCED if the object is updated in place.
+ * The object's name, namespace and labels, including the immutable selector labels, and its annotations, including FORCED. A caller
+ * that sets other annotations must use `annotationsOf`, and repeat FORCED if the object is updated in place.
  */
 export function metadata(
     options: Options,
@@ -21,7 +23,15 @@ export function metadata(
     component = "etcd",
 ): Metadata {
     const labels = resolved(options, ["commonLabels"], (plain) => labelled(plain, selector, component));
-    return { name, namespace: input(options, "namespace"), labels, annotations: FORCED };
+    return { name, namespace: input(options, "namespace"), labels, annotations: annotationsOf(options, FORCED) };
+}
+
+/** Adds `commonAnnotations` to an object's own. Undefined if there are none, because an empty map would update an existing object. */
+export function annotationsOf(options: Options, own: Annotations = {}): pulumi.Input<Annotations> | undefined {
+    return resolved(options, ["commonAnnotations"], ({ commonAnnotations }) => {
+        const all = { ...commonAnnotations, ...own };
+        return Object.keys(all).length === 0 ? undefined : all;
+    }) as pulumi.Input<Annotations> | undefined;
 }
 
 /**
@@ -30,7 +40,7 @@ export function metadata(
  */
 export function unforcedMetadata(options: Options, name: pulumi.Input<string>): Metadata {
     const { namespace, labels } = metadata(options, name);
-    return { name, namespace, labels };
+    return { name, namespace, labels, annotations: annotationsOf(options) };
 }
 
 export const objectLabels = (options: Options<"commonLabels">): Record<string, string> =>

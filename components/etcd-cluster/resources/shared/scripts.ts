@@ -12,7 +12,7 @@ import * as path from "path";
 import { SCRIPTS_VERSION, scriptsName } from "../../names";
 import type { Options } from "../../settings/options";
 import type { Context } from "./context";
-import { FORCED, metadata } from "./metadata";
+import { annotationsOf, FORCED, metadata } from "./metadata";
 
 const SCRIPTS_DIR = path.join(__dirname, "../../scripts");
 
@@ -59,7 +59,7 @@ export function scriptsConfigMap(options: Options, scripts: Scripts): k8s.core.v
     return {
         metadata: {
             ...metadata(options, scriptsName(options.name, hashOf(scripts))),
-            annotations: { ...FORCED, [SCRIPTS_VERSION]: "6" },
+            annotations: annotationsOf(options, { ...FORCED, [SCRIPTS_VERSION]: "6" }),
         },
         immutable: true,
         data: Object.fromEntries(Object.entries(scripts).map(([file, content]) => [keyOf(file), content])),

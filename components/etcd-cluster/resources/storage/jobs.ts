@@ -12,7 +12,7 @@ import { jobEnvironment, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
 import { JOB_POD_KEYS } from "../pods/templates";
 import { variables, type Variables } from "../pods/variables";
 import { scriptMounts } from "../pods/volumes";
-import { metadata } from "../shared/metadata";
+import { annotationsOf, metadata } from "../shared/metadata";
 import { migratedTemplate } from "./template";
 
 const TEST_MOUNT = { name: "test-volume", mountPath: "/test-volume" };
@@ -38,7 +38,10 @@ export function migrationVariables(options: Options): Variables {
 /** Pulumi does not wait for the test PVC, because only the check can report why it is not bound. */
 export function testPvc(options: Options): k8s.core.v1.PersistentVolumeClaimArgs {
     return {
-        metadata: { ...metadata(options, testVolumeOf(options)), annotations: { "pulumi.com/skipAwait": "true" } },
+        metadata: {
+            ...metadata(options, testVolumeOf(options)),
+            annotations: annotationsOf(options, { "pulumi.com/skipAwait": "true" }),
+        },
         spec: migratedTemplate(options).spec,
     };
 }

@@ -3,7 +3,7 @@ import type * as k8s from "@pulumi/kubernetes";
 
 import { namesOf } from "../../names";
 import { resolved, type Options } from "../../settings/options";
-import { FORCED, metadata } from "../shared/metadata";
+import { metadata } from "../shared/metadata";
 import { access, allPvcNames, EVENT_RULE, rule, subjectOf, type Access, type Rules } from "../shared/rbac";
 import { testVolumeOf } from "./jobs";
 
@@ -35,7 +35,8 @@ export function volumeAccess(options: Options): {
 } {
     const { rollout } = namesOf(options.name);
     const name = resolved(options, ["namespace"], ({ namespace }) => `etcd-cluster:${namespace}:${rollout}`);
-    const clusterWide = { name, labels: metadata(options, name).labels, annotations: FORCED };
+    const { labels, annotations } = metadata(options, name);
+    const clusterWide = { name, labels, annotations };
     return {
         role: {
             metadata: clusterWide,

@@ -1,4 +1,5 @@
 /** Scheduling, metadata and overrides for all pods. */
+import { RESERVED_PREFIX } from "../../names";
 import {
     affinityProblems,
     isAffinity,
@@ -11,7 +12,7 @@ import {
 import { podSpec } from "../formats/pod-spelling";
 import { resourcesSetting } from "../formats/resources";
 import { EtcdAffinity, EtcdPodSecurity } from "../types/pods";
-import { areDistinct, isListOf, isObjectName } from "../values/checks";
+import { areDistinct, isAnnotationsWithout, isListOf, isObjectName } from "../values/checks";
 import { fieldsOf } from "../values/respell";
 import {
     ANNOTATIONS,
@@ -142,6 +143,15 @@ export const PODS = {
         ...LABELS,
         description: "Additional labels of all objects and pods. PVCs get `pvcLabels` instead",
         details: "`app` and `k8s-app` are reserved. An existing cluster-state ConfigMap keeps its labels",
+        change: RESTARTS,
+    },
+    commonAnnotations: {
+        ...ANNOTATIONS,
+        check: isAnnotationsWithout(RESERVED_PREFIX),
+        allowed: `${ANNOTATIONS.allowed} or pulumi.com/`,
+        description: "Annotations of all objects and pods. PVCs get `pvcAnnotations` instead",
+        details:
+            "The settings for one kind of object take precedence. The two ConfigMaps that the pods write get them only at their creation",
         change: RESTARTS,
     },
     helperResources: {

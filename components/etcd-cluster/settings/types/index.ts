@@ -227,6 +227,13 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      */
     commonLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /**
+     * Annotations of all objects and pods. PVCs get `pvcAnnotations` instead. The settings for one kind of object take
+     * precedence. The two ConfigMaps that the pods write get them only at their creation. Changing it restarts one
+     * member at a time.
+     * @default none
+     */
+    commonAnnotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    /**
      * Requests and limits of init containers and Jobs. Omitted values keep their defaults. Changing it restarts one
      * member at a time.
      * @default requests of 50m or 100m CPU and 64Mi to 256Mi memory; memory limits from 128Mi up to etcd's
@@ -243,7 +250,8 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      * Partial PodSpec merged last into all pods. Fields that the scripts depend on are refused. Maps are merged.
      * Containers, init containers, volumes, environment variables and pull Secrets are merged by name, mounts by path,
      * and host aliases by IP address; other lists are replaced. Additional containers go only into member pods, because
-     * they would keep a Job from finishing. Additional init containers and volumes go into all pods. Changing it
+     * they would keep a Job from finishing. Additional init containers and volumes go into all pods. With
+     * `automountServiceAccountToken: false`, the containers that run the scripts get a projected token. Changing it
      * restarts one member at a time.
      * @default none
      */

@@ -144,12 +144,13 @@ const MAX_ANNOTATION_BYTES = 255 * 1024;
  */
 const CONTROL = /(?![\t\r\n])[\p{Cc}\u202d\u202e]/u;
 
-function annotationFix(name: string, text: string): string | undefined {
+function annotationFix(name: string, text: string, reserved: RegExp): string | undefined {
     if (!isLabelName(name)) {
         return INVALID_NAME;
     }
-    if (name.startsWith("etcd-cluster/")) {
-        return "The prefix etcd-cluster/ is reserved. Choose another name.";
+    const [prefix] = reserved.exec(name) ?? [];
+    if (prefix !== undefined) {
+        return `The prefix ${prefix} is reserved. Choose another name.`;
     }
     if (text.length > MAX_ANNOTATION_LENGTH) {
         return `Shorten it to ${MAX_ANNOTATION_LENGTH} characters.`;
@@ -158,7 +159,11 @@ function annotationFix(name: string, text: string): string | undefined {
     return control && `Remove the control character ${codePoint(control)}.`;
 }
 
-export const isAnnotations: Check = isTextMap(
-    annotationFix,
-    (map) => Buffer.byteLength(Object.entries(map).flat().join("")) <= MAX_ANNOTATION_BYTES,
-);
+/** `reserved` matches the prefixes that are refused. */
+export const isAnnotationsWithout = (reserved: RegExp): Check =>
+    isTextMap(
+        (name, text) => annotationFix(name, text, reserved),
+        (map) => Buffer.byteLength(Object.entries(map).flat().join("")) <= MAX_ANNOTATION_BYTES,
+    );
+
+export const isAnnotations: Check = isAnnotationsWithout(/^etcd-cluster\//);

@@ -67,6 +67,7 @@ export const DEFAULTS: Partial<EtcdOptions> = {
     jobAnnotations: {},
     jobAffinity: {},
     commonLabels: {},
+    commonAnnotations: {},
     helperResources: {},
     podSecurity: "fixed",
     pod: {},

@@ -82,6 +82,12 @@ export const PODS = {
         range: [{ "": "a" }, { a: "b-" }, { app: "other" }, { "k8s-app": "other" }],
         carry: (text) => [text, { a: text }, { [text]: "a" }],
     },
+    commonAnnotations: {
+        good: [{}, { "example.org/owner": "Team A <a@example.org>" }],
+        type: ["a", 1, null, ["a"], { a: 1 }],
+        range: [{ "": "a" }, { "pulumi.com/skipAwait": "true" }, { "etcd-cluster/owner": "x" }],
+        carry: (text) => [text, { [text]: "a" }, { a: `\u0000${text}` }],
+    },
     helperResources: {
         good: [{}, { limits: { cpu: "500m" } }, { requests: { memory: "1Gi" } }],
         type: ["4", 4, null, ["cpu"], { requests: "4" }, { limits: { cpu: 1 } }],
