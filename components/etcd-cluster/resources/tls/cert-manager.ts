@@ -11,7 +11,7 @@ import { CERT_MANAGER_GROUP, parseIssuer, type IssuerRef } from "../../settings/
 import { isSet, resolved, type Options } from "../../settings/options";
 import { certManagerLifetimeMs } from "../../settings/options/cert-manager-lifetime";
 import { EtcdTlsKeyAlgorithm } from "../../settings/types/tls";
-import { FORCED, metadata } from "../shared/metadata";
+import { annotationsOf, FORCED, metadata } from "../shared/metadata";
 import { withClientMetadata } from "../shared/client-metadata";
 import { certificateNames } from "./subject-alternative-names";
 
@@ -62,7 +62,7 @@ export function caCertificate(options: Options): CertManagerObject {
         isCA: true,
         commonName: `${options.name} CA`,
         secretName: ca,
-        secretTemplate: { labels: metadata(options, ca).labels },
+        secretTemplate: { labels: metadata(options, ca).labels, annotations: annotationsOf(options) },
         ...CA_LIFETIME,
         usages: ["cert sign", "crl sign", "digital signature"],
         // The key never changes, so certificates stay valid when the CA certificate is renewed.
@@ -87,7 +87,7 @@ interface Request {
 
 /** A Certificate from `tlsIssuer` or the private CA, stored in a Secret of the same name. */
 function certificate(options: Options, secretName: string, request: Request, client?: ClientLayout): CertManagerObject {
-    const secretTemplate = { labels: metadata(options, secretName).labels };
+    const secretTemplate = { labels: metadata(options, secretName).labels, annotations: annotationsOf(options) };
     return object(options, "Certificate", secretName, {
         ...request,
         secretName,
@@ -120,7 +120,8 @@ export function memberCertificate(options: Options): CertManagerObject {
         ]),
     });
     // Running members must not get a pod template whose Secret may never exist.
-    return options.tlsMigration ? { ...manifest, metadata: { ...manifest.metadata, annotations: AWAITED } } : manifest;
+    const annotations = annotationsOf(options, AWAITED);
+    return options.tlsMigration ? { ...manifest, metadata: { ...manifest.metadata, annotations } } : manifest;
 }
 
 /** Only the Ready condition shows whether the issuer accepted the request. Some issuers require a DNS name. */
@@ -142,7 +143,7 @@ export function clientCertificate(
     const request = { ...identity, usages: ["digital signature", "client auth"] };
     const manifest = certificate(options, clientCertificateName(options.name, client.name), request, client);
     // The provider waits for this certificate, because the rollout has already finished.
-    return { ...manifest, metadata: { ...manifest.metadata, namespace, annotations: AWAITED } };
+    return { ...manifest, metadata: { ...manifest.metadata, namespace, annotations: annotationsOf(options, AWAITED) } };
 }
 
 /** The names of the Certificates, in dependency order. */
