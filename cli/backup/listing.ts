@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "timers/promises";
 
 import type { V1Job, V1Pod, V1PodTemplate } from "@kubernetes/client-node";
 
+import { inheritedAnnotations } from "../cluster/annotations";
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
 import { findPodFailure, pollJob } from "../cluster/pods";
@@ -68,7 +69,7 @@ function buildListingJob(name: string, { metadata, template }: V1PodTemplate, li
     return {
         apiVersion: "batch/v1",
         kind: "Job",
-        metadata: { name, labels: metadata?.labels },
+        metadata: { name, labels: metadata?.labels, annotations: inheritedAnnotations(metadata) },
         spec: { backoffLimit: 0, activeDeadlineSeconds, ttlSecondsAfterFinished: 300, template: template! },
     };
 }

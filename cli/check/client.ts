@@ -1,12 +1,13 @@
 /** The check's application: a pod that writes through the client Service, and logs each acknowledged write. */
-import type { V1Pod, V1PodSpec } from "@kubernetes/client-node";
+import type { V1Pod, V1PodSpec, V1ResourceRequirements } from "@kubernetes/client-node";
 
-import { CONTAINER, PVC_TEMPLATE } from "../../components/etcd-cluster/for-cli";
+import { CONTAINER, PVC_TEMPLATE, withDefaultResources, type PlainArgs } from "../../components/etcd-cluster/for-cli";
 import { ETCDCTL, type Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
 import type { View } from "../cluster/view";
 
 const POD = "client";
+const RESOURCES = { requests: { cpu: "100m", memory: "128Mi" }, limits: { memory: "256Mi" } };
 
 /** Each write is a new connection and login, so it also tests DNS, TLS and the NetworkPolicy. */
 const WRITE = `trap exit TERM
@@ -36,7 +37,7 @@ export class Client {
     constructor(private readonly cluster: Cluster) {}
 
     /** Starts the client as a copy of a member's pod, which has etcdctl, the credentials and what the platform requires. */
-    async start({ statefulSet }: View): Promise<void> {
+    async start({ statefulSet }: View, { helperResources }: PlainArgs): Promise<void> {
         const { metadata, spec } = statefulSet!.spec!.template;
         // Without the selector's labels, the pod is no member.
         const labels = { ...metadata!.labels, app: POD, "k8s-app": POD };
@@ -44,13 +45,13 @@ export class Client {
             apiVersion: "v1",
             kind: "Pod",
             metadata: { name: POD, labels, annotations: metadata!.annotations },
-            spec: this.specFrom(spec!),
+            spec: this.specFrom(spec!, withDefaultResources(RESOURCES, helperResources)),
         });
         const ready = ["wait", "--for=condition=Ready", `pod/${POD}`, "--timeout=10m"];
         await succeeding(this.cluster.kubectl.run(ready, { seconds: 610 }), `start pod ${POD}`);
     }
 
-    private specFrom(member: V1PodSpec): V1PodSpec {
+    private specFrom(member: V1PodSpec, resources: V1ResourceRequirements): V1PodSpec {
         const { name, image, imagePullPolicy, env, securityContext, volumeMounts } = member.containers.find(
             (each) => each.name === CONTAINER,
         )!;
@@ -60,7 +61,7 @@ export class Client {
             // Kubernetes would expand $(NAME), and turns $$ into $.
             command: ["/toolbox/sh", "-c", WRITE.split("$").join("$$")],
             env: [...env!, { name: "ETCDCTL_ENDPOINTS", value: endpoint }],
-            resources: { requests: { cpu: "100m", memory: "128Mi" }, limits: { memory: "256Mi" } },
+            resources,
             volumeMounts: volumeMounts!.filter((mount) => mount.name !== PVC_TEMPLATE),
         };
         return {

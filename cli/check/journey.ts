@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "timers/promises";
 
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 
-import type { EtcdClusterArgs } from "../../components";
+import type { PlainArgs } from "../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../cluster/cluster";
 import { collect } from "../cluster/kubectl";
 import { isHealthy } from "../cluster/evidence";
@@ -22,8 +22,8 @@ export interface Measured {
     gap?: number;
 }
 
-/** The schedule is yearly, because the check takes its own backup. */
-const BACKUP = { schedule: "0 0 1 1 *", volume: "backups" };
+/** The schedule is yearly, because the check takes its own backup. `ephemeralStorage` gives the work directory a `sizeLimit`. */
+const BACKUP = { schedule: "0 0 1 1 *", volume: "backups", ephemeralStorage: "768Mi" };
 const RESUME_SECONDS = 120;
 
 export class Journey {
@@ -46,7 +46,7 @@ export class Journey {
     constructor(
         private readonly cluster: Cluster,
         private readonly stack: ThrowawayStack,
-        private args: EtcdClusterArgs,
+        private args: PlainArgs,
         private readonly signal: AbortSignal,
     ) {
         this.client = new Client(cluster);
@@ -66,12 +66,12 @@ export class Journey {
     }
 
     private async load(): Promise<void> {
-        await this.client.start(await readView(this.cluster));
+        await this.client.start(await readView(this.cluster), this.args);
         await this.client.load();
         this.hash = await this.client.readDataHash();
     }
 
-    private async change(changes: EtcdClusterArgs): Promise<View> {
+    private async change(changes: PlainArgs): Promise<View> {
         this.args = { ...this.args, ...changes };
         await this.stack.up(this.args);
         return this.awaitHealthy();
@@ -103,7 +103,7 @@ export class Journey {
         await this.cluster.write<V1PersistentVolumeClaim>({
             apiVersion: "v1",
             kind: "PersistentVolumeClaim",
-            metadata: { name: BACKUP.volume },
+            metadata: { name: BACKUP.volume, labels: this.args.commonLabels, annotations: this.args.commonAnnotations },
             spec: { accessModes, resources, storageClassName },
         });
         await this.change({ backup: BACKUP });

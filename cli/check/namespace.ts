@@ -1,6 +1,7 @@
 /** The check's namespace, which holds everything that it creates. */
 import type { V1PersistentVolume } from "@kubernetes/client-node";
 
+import type { PlainArgs } from "../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../cluster/cluster";
 import { extractError } from "../cluster/kubectl";
 import { Refusal } from "../support/errors";
@@ -19,8 +20,9 @@ export async function fetchKubernetesVersion({ kubectl }: Cluster): Promise<stri
     return (JSON.parse(stdout) as { gitVersion: string }).gitVersion;
 }
 
-export async function createNamespace(cluster: Cluster): Promise<void> {
-    const metadata = { name: cluster.namespace, labels: { "app.kubernetes.io/created-by": "etcd-cluster-check" } };
+export async function createNamespace(cluster: Cluster, { commonLabels, commonAnnotations }: PlainArgs): Promise<void> {
+    const labels = { ...commonLabels, "app.kubernetes.io/created-by": "etcd-cluster-check" };
+    const metadata = { name: cluster.namespace, labels, annotations: commonAnnotations };
     try {
         await cluster.write({ apiVersion: "v1", kind: "Namespace", metadata });
     } catch (error) {

@@ -9,6 +9,7 @@ import { randomBytes } from "crypto";
 import type { V1ConfigMap, V1Job, V1OwnerReference, KubernetesObject } from "@kubernetes/client-node";
 
 import { labelsOf, RECOVER_FROM } from "../../components/etcd-cluster/for-cli";
+import { inheritedAnnotations } from "./annotations";
 import { printable } from "../support/output";
 import { expiresRequests } from "./versions";
 import { clusterTime, findObject, jobEndCondition, type View } from "./view";
@@ -118,6 +119,7 @@ async function write(view: View, data: Record<string, string>): Promise<void> {
             ...labelsOf(cluster.name),
             "app.kubernetes.io/managed-by": "etcd-cluster",
         },
+        annotations: inheritedAnnotations(pulumiRequestMap(view)?.metadata),
         resourceVersion: commandRequestMap(view)?.metadata?.resourceVersion,
         ownerReferences: ownedBy(pulumiRequestMap(view)!),
     };

@@ -10,7 +10,7 @@ const PLATFORM_KEYS: (keyof EtcdClusterArgs)[] = [
     ...(["storageClass", "storageSize", "version", "resources", "helperResources"] as const),
     ...(["image", "toolboxImage", "kubectlImage", "imageRegistry", "imagePullPolicy"] as const),
     ...(["affinity", "topologySpread", "nodeSelector", "tolerations", "priorityClassName"] as const),
-    ...(["podSecurity", "pod", "podLabels", "podAnnotations", "commonLabels"] as const),
+    ...(["podSecurity", "pod", "podLabels", "podAnnotations", "commonLabels", "commonAnnotations"] as const),
     ...(["clusterDomain", "egress", "apiServerCidrs", "stableAddresses"] as const),
 ];
 

@@ -3,6 +3,7 @@ import { randomBytes } from "crypto";
 import { once, setMaxListeners } from "events";
 
 import type { EtcdClusterArgs } from "../../components";
+import { normalized, type PlainArgs } from "../../components/etcd-cluster/for-cli";
 import { Journey, type Measured } from "../check/journey";
 import { createNamespace, deleteNamespace, fetchKubernetesVersion } from "../check/namespace";
 import { ThrowawayStack } from "../check/stack";
@@ -17,7 +18,8 @@ export interface CheckOptions extends Selection, OutputOptions {
 }
 
 export async function check(options: CheckOptions): Promise<number> {
-    const { kubeconfig, context, namespace, name, set = {} } = options;
+    const { kubeconfig, context, namespace, name } = options;
+    const set = normalized(options.set ?? {}) as PlainArgs;
     if (!context) {
         throw new UsageError("name the Kubernetes cluster with --context. For the names: kubectl config get-contexts");
     }
@@ -31,7 +33,7 @@ export async function check(options: CheckOptions): Promise<number> {
     const cluster = await findCluster({ kubeconfig, context, ...place });
     const kubernetes = await fetchKubernetesVersion(cluster);
     const stack = await ThrowawayStack.create({ kubeconfig, context, ...place }, signal);
-    await createNamespace(cluster).catch(async (error: Error) => {
+    await createNamespace(cluster, set).catch(async (error: Error) => {
         await stack.forget();
         throw error;
     });

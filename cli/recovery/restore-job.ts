@@ -2,6 +2,7 @@
 import type { KubernetesObject, V1Job } from "@kubernetes/client-node";
 
 import { copyPodTemplate } from "../backup/template";
+import { inheritedAnnotations } from "../cluster/annotations";
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
 import { allContainers } from "../cluster/pods";
@@ -23,7 +24,8 @@ export async function startRestoreJob(view: View, request: Request): Promise<voi
         BACKUP_SELECTOR: backup!,
         CONFIRMATION: confirmation,
     });
-    copy.metadata!.annotations = { [REQUEST]: request.request };
+    const { annotations } = copy.metadata!;
+    copy.metadata!.annotations = { ...annotations, [REQUEST]: request.request };
     copy.spec!.ttlSecondsAfterFinished = TTL_SECONDS;
     const job = await cluster.write(copy);
     const account = job.spec!.template.spec!.serviceAccountName;
@@ -43,7 +45,13 @@ export async function startRestoreJob(view: View, request: Request): Promise<voi
             : []),
     ] as KubernetesObject[];
     for (const object of owned) {
-        const metadata = { name, labels: job.metadata!.labels, ...object.metadata, ownerReferences: ownedBy(job) };
+        const metadata = {
+            name,
+            labels: job.metadata!.labels,
+            annotations,
+            ...object.metadata,
+            ownerReferences: ownedBy(job),
+        };
         await cluster.write({ ...object, metadata });
     }
     await succeeding(
@@ -61,7 +69,8 @@ function copyJobTemplate(view: View, template: string, name: string, values: Rec
     }
     const { backoffLimit, podFailurePolicy, activeDeadlineSeconds } = job.spec!;
     const spec = { suspend: true, backoffLimit, podFailurePolicy, activeDeadlineSeconds, template: pod };
-    return { apiVersion: "batch/v1", kind: "Job", metadata: { name, labels: job.metadata!.labels }, spec };
+    const metadata = { name, labels: job.metadata!.labels, annotations: inheritedAnnotations(job.metadata) };
+    return { apiVersion: "batch/v1", kind: "Job", metadata, spec };
 }
 
 /** Deletes the Job's pod before its permissions, which the pod needs to let client writes resume. */

@@ -6,6 +6,7 @@ export { DEFAULT_IMAGES, ETCD_REPOSITORY, FORMAT_5_IMAGES } from "./settings/for
 export { flagConflicts, flagProblem, requiresTls } from "./settings/formats/flags";
 export { confirmationCommand, deletionArguments, keepCommand } from "./settings/formats/kept-volumes";
 export { pointSelector } from "./settings/formats/recovery-points";
+export { withDefaultResources } from "./settings/formats/resources";
 export { confirmationOf, type StorageTarget } from "./settings/formats/storage-target";
 export { TESTED_VERSIONS, versionOfImage } from "./settings/formats/versions";
 export type { EtcdOptions } from "./settings/options";
@@ -14,6 +15,7 @@ export { resolve } from "./settings/options/resolve";
 export { KEYS } from "./settings/topics";
 export { FIRST_CA } from "./settings/topics/tls";
 export { EtcdTls, EtcdTlsStage } from "./settings/types/tls";
+export { normalized } from "./settings/validation/normalize";
 export { problemsOf } from "./settings/validation/validate";
 export { nextRunOf } from "./settings/values/cron";
 export { millisecondsIn } from "./settings/values/durations";
