@@ -2,12 +2,13 @@
 import assert from "node:assert/strict";
 import * as path from "path";
 
+import { DEFAULT_IMAGES } from "../../../components/etcd-cluster/settings/formats/default-images";
 import { CHECKOUT } from "../../../tools/support/paths";
 import { collect } from "../../../tools/support/run";
 import { allUpdated, watched } from "../../chaos/faults/rollouts";
 import { World } from "../../chaos/faults/world";
 import { Bucket } from "../../support/bucket";
-import { loseAllVolumes, restoreLatest } from "../../support/e2e/backups";
+import { backUp, loseAllVolumes, restoreLatest } from "../../support/e2e/backups";
 import { cli, cliOk } from "../../support/e2e/cli";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { FORMATS, programOf } from "../../support/e2e/earlier-programs";
@@ -29,6 +30,22 @@ async function restartsMembers(commit: string): Promise<boolean> {
 async function readImages(stack: EtcdStack): Promise<Set<string>> {
     const images = await stack.kubectl("get", "statefulset", stack.name, "-o", "jsonpath={..image}");
     return new Set(images.replaceAll("docker.io/library/", "").split(" "));
+}
+
+/** A sidecar that relies on the token that Kubernetes mounts automatically. */
+const SIDECAR = {
+    name: "sidecar",
+    image: DEFAULT_IMAGES.kubectl,
+    command: ["/bin/kubectl", "proxy"],
+    securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+};
+
+async function assertSidecarsHaveToken({ stack, view }: World): Promise<void> {
+    const request = ["/bin/kubectl", "get", "statefulset", stack.name, "-o", "name"];
+    for (const { name } of await view.pods()) {
+        const answer = await stack.kubectl("exec", name, "-c", SIDECAR.name, "--", ...request);
+        assert.equal(answer, `statefulset.apps/${stack.name}`);
+    }
 }
 
 async function commandsOnFormat3(stack: EtcdStack): Promise<void> {
@@ -58,7 +75,9 @@ async function commandsOnFormat3(stack: EtcdStack): Promise<void> {
 describe("an upgrade of the program", () => {
     for (const [format, commit] of Object.entries(FORMATS)) {
         it(`from format ${format} restarts one member at a time, and keeps members, data and every write`, async () => {
-            const world = await World.make({ replicas: 3 }, await programOf(commit));
+            const hasSidecar = Number(format) >= 6;
+            const settings = { replicas: 3, ...(hasSidecar && { pod: { containers: [SIDECAR] } }) };
+            const world = await World.make(settings, await programOf(commit));
             const { stack, view } = world;
             stack.previews = true;
             try {
@@ -66,8 +85,12 @@ describe("an upgrade of the program", () => {
                 const before = await readImages(stack);
                 stack.programIs(undefined);
                 await world.judged(`format-${format}`, false, async () => {
-                    const { fewest, order } = await watched(world, () => stack.upped());
+                    const { fewest, order, restarts } = await watched(world, () => stack.upped());
                     assert.deepEqual([fewest, order.length], (await restartsMembers(commit)) ? [2, 3] : [3, 0]);
+                    if (hasSidecar) {
+                        assert.equal(restarts.length, order.length, "no member may restart twice");
+                        await assertSidecarsHaveToken(world);
+                    }
                     await allUpdated(world);
                     await world.kept();
                 });
@@ -105,6 +128,30 @@ describe("an upgrade of the program", () => {
                 await waitFor("the budget to allow one eviction", async () => (await allowed()) === "1");
             }));
     }
+
+    it("does not repeat a restore that format 6 has finished, although it is still requested", () =>
+        Bucket.with((bucket) =>
+            EtcdStack.with({ replicas: 1 }, async (stack) => {
+                stack.programIs(await programOf(FORMATS[6]));
+                await bucket.giveKeysTo(stack.namespace);
+                await stack.configureAll({ backup: bucket.backup });
+                await stack.upped();
+                await backUp(stack, "first");
+                await loseAllVolumes(stack);
+                await stack.configureAll({ recoverFrom: 0, recoverSnapshot: "backup:latest" });
+                await stack.upped();
+                const view = await EtcdView.of(stack);
+                await view.settled(1);
+                const clusterId = await view.clusterId();
+                const hash = await seed(view, 1);
+
+                stack.programIs(undefined);
+                stack.previews = true;
+                await stack.upped();
+                await view.settled(1);
+                assert.deepEqual([await view.clusterId(), await hashOfData(view)], [clusterId, hash]);
+            }),
+        ));
 
     it("restores a backup that format 3 took, where each command works or asks for the upgrade", () =>
         Bucket.with((bucket) =>
