@@ -21,8 +21,8 @@ const PODS: object[] = [{ apiGroups: [""], apiVersions: ["v1"], resources: ["pod
 const LAST_UID = PLATFORM_UID + 9_999;
 const inRange = (value: string) => `(!has(${value}) || (${value} >= ${PLATFORM_UID} && ${value} <= ${LAST_UID}))`;
 
-/** A policy that rejects new objects in the namespace unless they satisfy the expressions. */
-function policy(name: string, namespace: string, rules: object[], expressions: [string, string][]): object[] {
+/** A policy that rejects new objects unless they satisfy the expressions, in the namespaces with these labels. */
+export function policy(name: string, matchLabels: object, rules: object[], expressions: [string, string][]): object[] {
     const operations = { operations: ["CREATE"] };
     return [
         {
@@ -42,15 +42,14 @@ function policy(name: string, namespace: string, rules: object[], expressions: [
             spec: {
                 policyName: name,
                 validationActions: ["Deny"],
-                matchResources: {
-                    namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": namespace } },
-                },
+                matchResources: { namespaceSelector: { matchLabels } },
             },
         },
     ];
 }
 
 function objects(namespace: string): object[] {
+    const byName = { "kubernetes.io/metadata.name": namespace };
     const hard = {
         "requests.cpu": "8",
         "requests.memory": "8Gi",
@@ -64,10 +63,10 @@ function objects(namespace: string): object[] {
     return [
         { apiVersion: "v1", kind: "ResourceQuota", metadata: { name: "critical", namespace }, spec: critical },
         { apiVersion: "v1", kind: "ResourceQuota", metadata: { name: "strict", namespace }, spec: { hard } },
-        ...policy(`${namespace}-labels`, namespace, LABELLED, [
+        ...policy(`${namespace}-labels`, byName, LABELLED, [
             [`has(object.metadata.labels) && 'example.org/cost-center' in object.metadata.labels`, "no cost center"],
         ]),
-        ...policy(`${namespace}-users`, namespace, PODS, [
+        ...policy(`${namespace}-users`, byName, PODS, [
             [
                 `has(object.spec.securityContext) && has(object.spec.securityContext.runAsUser) && ${inRange("object.spec.securityContext.runAsUser")} && ${inRange("object.spec.securityContext.fsGroup")}`,
                 "a user or group outside of the range of the namespace",

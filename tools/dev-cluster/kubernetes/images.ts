@@ -32,6 +32,9 @@ interface Image {
     isDynamic?: boolean;
 }
 
+/** Every image also has its name under this `imageRegistry`. No such host exists. */
+export const MIRROR = "trusted.test";
+
 export const PAUSE = "pause";
 const BUSYBOX = "busybox";
 
@@ -138,9 +141,8 @@ async function writeArchive(image: Image, tools: Record<string, string>, file: s
         rootfs: { type: "layers", diff_ids: [`sha256:${sha256(layer)}`] },
     });
     const name = `${sha256(config)}.json`;
-    const manifest = JSON.stringify([
-        { Config: name, RepoTags: [image.name, image.alias].filter(Boolean), Layers: ["layer.tar"] },
-    ]);
+    const tags = [image.name, image.alias, `${MIRROR}/${image.name}`].filter(Boolean);
+    const manifest = JSON.stringify([{ Config: name, RepoTags: tags, Layers: ["layer.tar"] }]);
     const archive = await toBuffer((tar) => {
         tar.entry({ name: "layer.tar" }, layer);
         tar.entry({ name }, config);
