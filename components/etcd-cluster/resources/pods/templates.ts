@@ -111,7 +111,7 @@ function withPodSettings(
 
 /** Replaces the token that Kubernetes mounts into every container with a projected one, for the containers that run a script. */
 function withoutAutomount(spec: BaseTemplate["spec"]): Spec {
-    if (!spec.automountServiceAccountToken) {
+    if (spec.automountServiceAccountToken === false) {
         return spec;
     }
     const withToken = (container: Container): Container => {
