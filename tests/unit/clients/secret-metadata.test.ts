@@ -69,4 +69,13 @@ describe("a client's labels and annotations", () => {
         assert.deepEqual(refused(argsWith({ annotations: { "cert-manager.io/allow-direct-injection": "true" } })), []);
         assert.deepEqual(refused({ ...argsWith({ annotations: { "cert-manager.io/a": "b" } }), tls: "generated" }), []);
     });
+
+    it("refuses commonAnnotations that cert-manager would not put on a Secret", () => {
+        const commonAnnotations = { "cert-manager.io/issuer": "a" };
+        const keys = (args: EtcdClusterArgs) => problemsOf(args).map(({ key }) => key);
+        assert.deepEqual(keys({ commonAnnotations, tls: "cert-manager" }), [
+            "commonAnnotations.cert-manager.io/issuer",
+        ]);
+        assert.deepEqual(keys({ commonAnnotations }), []);
+    });
 });

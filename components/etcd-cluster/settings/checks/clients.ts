@@ -1,20 +1,5 @@
 import { isIssuedTo } from "../options/client-certificates";
-import { certificateSources } from "../options/tls-sources";
-import type { Problem } from "../values/problem";
-import { conflict, reservedLabels, warning, type FeatureCheck } from "./findings";
-
-const RESERVED = /^(pulumi\.com|etcd-cluster)\//;
-/** The annotations that cert-manager's webhook refuses for a Certificate's Secret. */
-const OF_CERT_MANAGER = /^cert-manager\.io\/(?!allow-direct-injection$)/;
-
-const reservedNames = (path: string, entries: Record<string, string>, reserved: RegExp): Problem[] =>
-    Object.entries(entries)
-        .filter(([name]) => reserved.test(name))
-        .map(([name, value]) => ({
-            key: `${path}.${name}`,
-            value,
-            fix: `The prefix ${name.split("/")[0]!}/ is reserved. Choose another name.`,
-        }));
+import { conflict, warning, type FeatureCheck } from "./findings";
 
 export const CLIENT_CHECKS: FeatureCheck[] = [
     conflict(["clients", "tls", "tlsClientAuth"], ({ clients, tls, tlsClientAuth }) =>
@@ -26,15 +11,6 @@ export const CLIENT_CHECKS: FeatureCheck[] = [
                 fix: "Certificate login requires TLS and tlsClientAuth. Enable both, or use password.",
             })),
     ),
-    conflict(["clients", "tls", "tlsMigration"], (options, { clients = {} }) => {
-        const hasCertManager = certificateSources(options, "cert-manager").length > 0;
-        return Object.entries(clients).flatMap(([name, { labels = {}, annotations = {} }]) => [
-            ...[reservedLabels(`clients.${name}.labels`, labels)].flat(),
-            ...reservedNames(`clients.${name}.labels`, labels, RESERVED),
-            ...reservedNames(`clients.${name}.annotations`, annotations, RESERVED),
-            ...(hasCertManager ? reservedNames(`clients.${name}.annotations`, annotations, OF_CERT_MANAGER) : []),
-        ]);
-    }),
     warning(
         ["clients", "tlsClientAuth", "tlsIssuer", "namespace"],
         (options) =>

@@ -10,6 +10,7 @@ import { MONITORING_CHECKS } from "./monitoring";
 import { NETWORK_CHECKS } from "./network";
 import { POD_CHECKS } from "./pods";
 import { RECOVERY_CHECKS } from "./recovery";
+import { SECRET_METADATA_CHECKS } from "./secret-metadata";
 import { SERVER_CHECKS } from "./server";
 import { STORAGE_CHECKS } from "./storage";
 import { TLS_CHECKS } from "./tls";
@@ -24,6 +25,7 @@ export const CHECKS: FeatureCheck[] = [
     NETWORK_CHECKS,
     CREDENTIAL_CHECKS,
     CLIENT_CHECKS,
+    SECRET_METADATA_CHECKS,
     RECOVERY_CHECKS,
     ADOPTION_CHECKS,
     BACKUP_CHECKS,
