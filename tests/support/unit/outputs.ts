@@ -92,7 +92,14 @@ export const FULL_ARGUMENTS = {
             serviceAccountAnnotations: { role: "hush-role" },
             s3: { bucket: "hush-bucket", region: "eu-west-1", encryption: "aws:kms", kmsKey: "hush-kms" },
         },
-        monitoring: { enabled: true, labels: { release: "hush-release" }, documents: "https://hush-docs.example" },
+        monitoring: {
+            enabled: true,
+            labels: { release: "hush-release" },
+            interval: "1m",
+            alertLabels: { team: "hush-route" },
+            disabledAlerts: ["EtcdSlowPeers"],
+            documents: "https://hush-docs.example",
+        },
         monitoringNamespace: "hush-monitoring",
     },
     "cert-manager": {

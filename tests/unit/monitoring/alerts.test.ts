@@ -19,7 +19,7 @@ const ARGS: EtcdClusterArgs = {
     backup: { schedule: "0 * * * *", volume: "backups" },
 };
 
-/** The length of each case. There is one sample per minute. */
+/** The length of each case. There is one sample per minute, as with the longest `monitoring.interval`. */
 const MINUTES = 240;
 const DAY = 24 * 60 * 60;
 
@@ -271,6 +271,19 @@ const CASES: Case[] = [
             ...Object.fromEntries([0, 1, 2].map((ordinal) => [of(ordinal, "up"), from(1, 0)])),
         },
         fire: ["EtcdMemberDown warning", "EtcdNoLeader critical"],
+    },
+    {
+        what: "one scrape of every member fails",
+        everyMinute: true,
+        series: {
+            ...HEALTHY,
+            ...Object.fromEntries(
+                [0, 1, 2].flatMap((ordinal) => [
+                    [of(ordinal, "up"), "1x100 0 1x138"],
+                    [of(ordinal, "etcd_server_has_leader"), "1x100 stale 1x138"],
+                ]),
+            ),
+        },
     },
     { what: "no member is scraped", series: BACKUPS, fire: ["EtcdNotWatched warning"] },
     {

@@ -1,6 +1,8 @@
+import type { AlertName } from "../../settings/formats/alerts";
+
 export interface Alert {
     /** Alerts that share a name differ in severity, so Alertmanager's usual inhibit rule mutes the warning. */
-    name: string;
+    name: AlertName;
     severity: "warning" | "critical";
     /** PromQL. `description` can show its labels and value. */
     expr: string;

@@ -1,6 +1,7 @@
 /**
  * The alerts. They follow etcd's own mixin, without its noisy alerts on failed requests (a closed watch counts as one),
- * database growth and fragmentation. A new alert also needs a row in docs/monitoring.md and tests/unit/stored-names.json.
+ * database growth and fragmentation. A new alert also needs an entry in settings/formats/alerts.ts, docs/monitoring.md
+ * and tests/unit/stored-names.json.
  *
  * No alert uses `etcd_debugging_server_alarms`: it counts every rejected write, disarming an alarm decrements it only
  * once, and a restart resets it. A full database is detected by rejected writes, and corruption by the readiness check.

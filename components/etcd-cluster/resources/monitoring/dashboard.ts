@@ -132,7 +132,14 @@ export function archivePanels(name: string, namespace: string): Panel[] {
 const WIDTH = 12;
 const HEIGHT = 7;
 
-export function dashboard(name: string, namespace: string, members: string, isContinuous = false): Dashboard {
+/** `$__rate_interval` is at least four times `minStep`, or else four times the scrape interval that the data source declares. */
+export function dashboard(
+    name: string,
+    namespace: string,
+    members: string,
+    isContinuous = false,
+    minStep?: string,
+): Dashboard {
     const datasource = { type: "prometheus", uid: "${datasource}" };
     // Grafana rejects a second dashboard with the same UID.
     const uid = `etcd-${createHash("sha256").update(`${namespace}/${name}`).digest("hex").slice(0, 16)}`;
@@ -155,15 +162,14 @@ export function dashboard(name: string, namespace: string, members: string, isCo
             .datasource(datasource)
             .span(WIDTH)
             .height(HEIGHT);
-        queries.forEach(({ expr, legend }, index) =>
-            panel.withTarget(
-                new DataqueryBuilder()
-                    .refId(String.fromCharCode("A".charCodeAt(0) + index))
-                    .datasource(datasource)
-                    .expr(expr)
-                    .legendFormat(legend),
-            ),
-        );
+        queries.forEach(({ expr, legend }, index) => {
+            const query = new DataqueryBuilder()
+                .refId(String.fromCharCode("A".charCodeAt(0) + index))
+                .datasource(datasource)
+                .expr(expr)
+                .legendFormat(legend);
+            panel.withTarget(minStep ? query.interval(minStep) : query);
+        });
         builder.withPanel(panel);
     }
     return builder.build();

@@ -3,6 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 import { namesOf } from "../../names";
+import { MAX_SCRAPE_INTERVAL } from "../../settings/formats/alerts";
 import { resolved, type Options } from "../../settings/options";
 import { hookName } from "../../util/hooks";
 import { allOf, type After, type Context } from "../shared/context";
@@ -19,7 +20,7 @@ export function registerMonitoring(
     expiries: pulumi.Input<Expiries> | undefined,
     after: After<"rolledOut" | "delivered">,
 ): void {
-    if (!options.layout.monitoring) {
+    if (options.layout.monitoring === false) {
         return;
     }
     const hooks = { onError: [explainMissingOperator(name)] };
@@ -63,7 +64,9 @@ const SIDECAR_LABEL = { grafana_dashboard: "1" };
 
 /** The ConfigMap from which Grafana's sidecar loads the dashboard. */
 function dashboardConfigMap(options: Options): k8s.core.v1.ConfigMapArgs {
-    const { name } = options;
+    const { name, layout } = options;
+    // The interval itself may be unknown in a preview, which would then replace the ConfigMap.
+    const minStep = layout.monitoring !== false && layout.monitoring.hasInterval ? MAX_SCRAPE_INTERVAL : undefined;
     const labels = resolved(options, ["commonLabels"], (plain) => ({ ...objectLabels(plain), ...SIDECAR_LABEL }));
     return {
         metadata: { ...metadata(options, namesOf(name).dashboard), labels },
@@ -76,6 +79,7 @@ function dashboardConfigMap(options: Options): k8s.core.v1.ConfigMapArgs {
                     namespace,
                     memberMatchers(name, namespace),
                     options.layout.backup?.isContinuous,
+                    minStep,
                 ),
             ),
         })),

@@ -93,7 +93,7 @@ export function memberReplaced(name: string, members: string, namespace: string)
 }
 
 export function latencyAlerts(members: string): Alert[] {
-    const slow = (name: string, histogram: string, seconds: number, operation: string): Alert => ({
+    const slow = (name: Alert["name"], histogram: string, seconds: number, operation: string): Alert => ({
         name,
         severity: "warning",
         expr: `${p99(histogram, members)} > ${seconds}`,

@@ -32,11 +32,21 @@ const monitoringMetadata = (options: Options, name: string) => ({
     })),
 });
 
-const monitorOf = (options: Options, name: string, spec: IPodMonitor["spec"]): OperatorObject<IPodMonitor> => ({
+const monitorOf = (
+    options: Options,
+    name: string,
+    spec: Omit<IPodMonitor["spec"], "podMetricsEndpoints">,
+    endpoint: { honorLabels?: true } = {},
+): OperatorObject<IPodMonitor> => ({
     apiVersion: "monitoring.coreos.com/v1",
     kind: "PodMonitor",
     metadata: monitoringMetadata(options, name),
-    spec,
+    spec: resolved(options, ["monitoring"], ({ monitoring }) => ({
+        ...spec,
+        podMetricsEndpoints: [
+            { port: PORT, ...endpoint, ...(monitoring?.interval && { interval: monitoring.interval }) },
+        ],
+    })),
 });
 
 /** Scrapes every member. A Service would omit the unready ones, which matter most. */
@@ -45,7 +55,6 @@ export const podMonitor = (options: Options): OperatorObject<IPodMonitor> =>
         selector: { matchLabels: labelsOf(options.name) },
         // Sets the `job` label to the cluster's name.
         jobLabel: "k8s-app",
-        podMetricsEndpoints: [{ port: PORT }],
     });
 
 export const backupPodMonitor = (options: Options): OperatorObject<IPodMonitor> =>
@@ -55,12 +64,8 @@ export const archiverPodMonitor = (options: Options): OperatorObject<IPodMonitor
     helperMonitor(options, namesOf(options.name).archiver, archiverLabelsOf(options.name));
 
 const helperMonitor = (options: Options, name: string, matchLabels: Record<string, string>) =>
-    monitorOf(options, name, {
-        selector: { matchLabels },
-        // The `job` label must differ from the members', because the alerts count members by it.
-        jobLabel: "app",
-        podMetricsEndpoints: [{ port: PORT, honorLabels: true }],
-    });
+    // The `job` label must differ from the members', because the alerts count members by it.
+    monitorOf(options, name, { selector: { matchLabels }, jobLabel: "app" }, { honorLabels: true });
 
 export const memberMatchers = (name: string, namespace: string) => `namespace="${namespace}", job="${name}"`;
 
@@ -81,7 +86,10 @@ const RULE_KEYS = ["namespace", "monitoring", "resources", "tlsLifetime"] as con
 function ruleGroups(options: OptionsIn<typeof RULE_KEYS>, expiries?: Expiries): IPrometheusRule["spec"] {
     const { name, namespace, monitoring } = options;
     const all = alerts(options, memberMatchers(name, namespace), namespace, expiries);
-    const rules = all.map((alert) => ruleOf(alert, monitoring!.documents, { namespace, job: name }));
+    const { documents, alertLabels, disabledAlerts } = monitoring!;
+    const rules = all
+        .filter((alert) => !disabledAlerts.includes(alert.name))
+        .map((alert) => ruleOf(alert, documents, { ...alertLabels, namespace, job: name }));
     return { groups: [{ name: `${namespace}/${name}`, rules }] };
 }
 

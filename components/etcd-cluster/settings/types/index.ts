@@ -641,7 +641,7 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      * Alerts and a dashboard (docs/monitoring.md) for the Prometheus operator and Grafana. Requires
      * `monitoringNamespace`. If the operator's CRDs are missing, `pulumi up` fails with an error that says so, but etcd
      * still runs. Changing it is applied in place, without restarts. It cannot be an Output, because it decides whether
-     * the monitoring objects are created; labels and documents may be Outputs.
+     * the monitoring objects are created; its fields other than enabled may be Outputs.
      * @default none
      */
     monitoring?: EtcdMonitoring;
