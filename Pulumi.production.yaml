@@ -1,6 +1,10 @@
 # Example settings for production; see docs/production.md. Pulumi reads this file only for a stack named "production".
 # To check a stack against the production rules, see docs/production.md, 'Policy pack'.
 config:
+  # The Kubernetes cluster: a context of your kubeconfig.
+  # kubernetes:context: NAME
+  # The namespace for etcd. It must exist, and cannot change later.
+  # etcd:namespace: etcd
   # Three members tolerate one failure. Five tolerate two, but every write then waits for three members.
   etcd:replicas: 3
   # One member per node, so that a node failure takes down at most one member. Needs as many nodes as members.
@@ -44,3 +48,6 @@ config:
   # Alerts and a dashboard. Needs the Prometheus operator.
   etcd:monitoring:
     enabled: true
+    # By default, kube-prometheus-stack ignores objects that lack the name of its Helm release. `etcd-cluster doctor` prints the label.
+    # labels:
+    #   release: kube-prometheus-stack

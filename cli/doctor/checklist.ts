@@ -1,6 +1,4 @@
 /** The items of the production checklist that can be seen from the cluster. */
-import type { V1NetworkPolicy } from "@kubernetes/client-node";
-
 import { CLIENT_PORT } from "../../components/etcd-cluster/for-cli";
 import { isContinuous, recordedClusterId } from "../archive/pod";
 import { inheritsLifetime } from "../cluster/certificates";
@@ -8,23 +6,21 @@ import { allContainers } from "../cluster/pods";
 import { desiredReplicas, findObject, memberVariable, type View } from "../cluster/view";
 import { resumeScheduleCommand } from "./backups";
 import { suggestImages } from "./images";
+import { readAlertsItem, type IngressPolicy } from "./prometheus";
 
 export async function readOpenItems(view: View): Promise<string[]> {
     const { cluster, members, statefulSet, state } = view;
     const { names } = cluster;
-    const policy = await cluster.get<V1NetworkPolicy>("networkpolicy", names.networkPolicy);
-    // Kubernetes calls the field `from`; only the client library's type renames it.
+    const policy = await cluster.get<IngressPolicy>("networkpolicy", names.networkPolicy);
     const isOpen =
-        policy?.spec?.ingress?.some(
-            (rule) => !("from" in rule) && rule.ports?.some(({ port }) => port === CLIENT_PORT),
-        ) ?? true;
+        policy?.spec?.ingress?.some((rule) => !rule.from && rule.ports?.some(({ port }) => port === CLIENT_PORT)) ??
+        true;
     const nodes = new Set(members.map(({ pod }) => pod?.spec?.nodeName));
     const pod = statefulSet?.spec?.template.spec;
     const images = allContainers(pod).map(({ image = "" }) => image);
     const jobPods = [names.restoreTemplate, names.replayTemplate].map(
         (name) => findObject(view, "Job", name)?.spec?.template.spec,
     );
-    const dashboard = findObject(view, "ConfigMap", names.dashboard);
     const items = [
         ![3, 5].includes(desiredReplicas(view)) && `Run three or five members; there are ${desiredReplicas(view)}.`,
         nodes.size < members.length && "Run the members on separate nodes: set affinity to hard.",
@@ -32,7 +28,7 @@ export async function readOpenItems(view: View): Promise<string[]> {
         inheritsLifetime(view) && "Make the certificates last three years after each pulumi up: set tlsLifetime to 4y.",
         memberVariable(view, "AUTH") === "off" && "Turn on auth.",
         ...backupItems(view),
-        !dashboard && "Enable alerts: set monitoring.",
+        await readAlertsItem(view, policy),
         !findObject(view, "CronJob", names.defragmentation) && "Schedule defragmentation: set defragmentation.",
         !state?.logins && "Give each application its own user: set clients.",
         isOpen && "Restrict the client port: set clientNamespaces.",
