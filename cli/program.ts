@@ -90,7 +90,7 @@ function addInspection(program: Command): void {
     add(
         program,
         "doctor",
-        "Says what is wrong, whether the data is safe, and what to run next. For a healthy cluster, it lists the open items of the production checklist. It changes nothing.",
+        "Says what is wrong, whether the data is safe, and what to run next. For a healthy cluster, it lists the open items of the production checklist. It notes the clients that etcd rejected recently. It changes nothing.",
         ["doctor"],
         doctor,
     );

@@ -8,13 +8,14 @@ import { readOpenItems } from "../doctor/checklist";
 import { readWarnings } from "../doctor/diagnose";
 import type { Finding } from "../doctor/finding";
 import { describeCopy, describeJoin } from "../doctor/old-members";
+import { readRejectedClients, type Note } from "../doctor/rejected-clients";
 import { advise } from "../plans/accepted-advice";
 import { EXIT } from "../support/errors";
 import { print, type OutputOptions } from "../support/output";
 
 export async function doctor(cluster: Cluster, options: OutputOptions): Promise<number> {
     const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster)]);
-    const archive = await readArchive(view);
+    const [archive, notes] = await Promise.all([readArchive(view), readRejectedClients(view)]);
     const findings = advise({ ...(await fetchHashes(view)), archive }, warnings).map((finding) => ({
         ...finding,
         problem: cluster.adapt(finding.problem),
@@ -26,8 +27,8 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
     if (findings.length > 0) {
         print(
             options,
-            { healthy: false, findings, archive, replacement },
-            [describe(findings), ...automatic, ...describeCopy(view)].join("\n\n"),
+            { healthy: false, findings, notes, archive, replacement },
+            [describe(findings), ...automatic, ...describeCopy(view), ...describeNotes(notes)].join("\n\n"),
         );
         return EXIT.unhealthy;
     }
@@ -43,10 +44,20 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
         ...describeCopy(view),
         ...(archive ? [describeArchive(archive)] : []),
         ...automatic,
+        ...describeNotes(notes).flatMap((paragraph) => ["", paragraph]),
         ...(checklist.length > 0 ? open : []),
     ];
-    print(options, { healthy: true, findings, checklist, archive, replacement }, lines.join("\n"));
+    print(options, { healthy: true, findings, notes, checklist, archive, replacement }, lines.join("\n"));
     return EXIT.ok;
+}
+
+/** One paragraph, or none. */
+function describeNotes(notes: Note[]): string[] {
+    const lines = [
+        "Notes on clients; see docs/troubleshooting.md, 'A client cannot connect':",
+        ...notes.map(({ text }) => `  - ${text}`),
+    ];
+    return notes.length > 0 ? [lines.join("\n")] : [];
 }
 
 /** Only the first finding gets advice and a command, because the others often follow from it. */
