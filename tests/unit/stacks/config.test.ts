@@ -50,6 +50,16 @@ describe("configuration", () => {
         }
     });
 
+    it("gives each instruction its own line, and names a default only if the key has a derived one", () => {
+        assert.deepEqual(project.config.imagePullSecrets!.description.split("\n"), [
+            "Pull Secrets for a private registry.",
+            "A change restarts one member at a time.",
+            "Example:",
+            "  pulumi config set --path 'imagePullSecrets[0]' registry",
+        ]);
+        assert.match(project.config.rootPassword!.description, /--secret\.\nIf not set: generated\.\n/);
+    });
+
     it("has every key that the component knows, and no other", () => {
         const bad = Object.fromEntries(Object.keys(project.config).map((key) => [key, "\u0000"]));
         const args = configured(bad);

@@ -42,18 +42,16 @@ function valueOf({ kind, ...setting }: AnySetting): unknown {
     }
 }
 
+/** The instruction has the first line to itself. The comment above the block says that an empty default means "not set". */
 function descriptionOf(key: string, setting: AnySetting): string {
     const commands = exampleCommands(key, setting);
-    const value = valueOf(setting);
-    const unset = value === "" ? "Empty" : JSON.stringify(value);
+    const defaultText = setting.default === undefined ? setting.defaultText : undefined;
     return [
-        setting.description,
-        ...(setting.default === undefined ? [`${unset} means ${setting.defaultText ?? "none"}`] : []),
-        `A change ${setting.change}`,
-        ...(commands.length > 0 ? [`Example: ${commands.join("; ")}`] : []),
-    ]
-        .map((sentence) => `${sentence}.`)
-        .join(" ");
+        `${setting.description}.`,
+        ...(defaultText === undefined ? [] : [`If not set: ${defaultText}.`]),
+        `A change ${setting.change}.`,
+        ...(commands.length > 0 ? ["Example:", ...commands.map((command) => `  ${command}`)] : []),
+    ].join("\n");
 }
 
 /** Removes Markdown links and backticks. */

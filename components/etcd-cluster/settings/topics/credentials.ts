@@ -30,7 +30,7 @@ export const CREDENTIALS = {
     authTokenType: {
         ...choiceOf(EtcdAuthTokenType),
         type: "EtcdAuthTokenType",
-        defaultText: "`simple`, or `jwt` with `joinExisting`; a stack that is older than this setting keeps `jwt`",
+        defaultText: "`simple` in a new stack, or `jwt` with `joinExisting`",
         description: "The kind of login token: `simple` or `jwt`",
         details: "Clients that log in with a certificate use none. Tokens can be guessed while it changes",
         change: `${RESTARTS}, and [needs care](docs/clients.md#change-the-token-type)`,

@@ -91,7 +91,7 @@ export const TLS = {
     tlsLifetime: {
         kind: "text",
         ...period("1h", "5y", "4y"),
-        defaultText: "`365d` with cert-manager, otherwise `4y`; a stack that is older than this setting keeps `825d`",
+        defaultText: "`365d` with cert-manager, otherwise `4y` in a new stack",
         description:
             "With `tls: generated` or `tls: cert-manager`: how long the members' and the clients' certificates are valid",
         details:

@@ -443,7 +443,7 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      * The kind of login token: `simple` or `jwt`. Clients that log in with a certificate use none. Tokens can be
      * guessed while it changes. Changing it restarts one member at a time, and needs care
      * (docs/clients.md#change-the-token-type).
-     * @default `simple`, or `jwt` with `joinExisting`; a stack that is older than this setting keeps `jwt`
+     * @default `simple` in a new stack, or `jwt` with `joinExisting`
      */
     authTokenType?: pulumi.Input<EtcdAuthTokenType>;
     /**
@@ -538,7 +538,7 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      * `1h` to `5y`. The first `pulumi up` after a year renews generated ones, or after half their life if that is
      * shorter. cert-manager renews its own after two thirds. Apple's TLS libraries accept at most `825d`. Changing it
      * is applied in place, without restarts, unless the generated CA must be reissued because it would expire first.
-     * @default `365d` with cert-manager, otherwise `4y`; a stack that is older than this setting keeps `825d`
+     * @default `365d` with cert-manager, otherwise `4y` in a new stack
      */
     tlsLifetime?: pulumi.Input<string>;
     /**
