@@ -135,16 +135,15 @@ describe("a cluster with 60 MB of data", function () {
 
     it("replaces a lost disk", () => isReplaced(1, () => loseDiskOf(stack, 1)));
 
-    it("rebuilds a member with a corrupt WAL, and shows its crashes", async () => {
-        await isReplaced(2, async () => {
+    it("rebuilds a member with a corrupt WAL, and shows its crashes", () =>
+        isReplaced(2, async () => {
             DAMAGE["a damaged WAL"](await volumeOf(stack, 2));
             killContainer((await view.pods())[2]!.containerId);
-        });
-        assert.match(
-            await stack.kubectl("describe", "pod", `${stack.name}-2`),
-            /Message: +CRASHED: the WAL or database/,
-        );
-    });
+            // Once the member runs again, the kubelet may delete the crashed container together with its message.
+            const describePod = () => stack.kubectl("describe", "pod", `${stack.name}-2`);
+            const showsCrash = async () => /Message: +CRASHED: the WAL or database/.test(await describePod());
+            await waitFor("the crash in the pod's description", showsCrash, { limit: 200, interval: 1000 });
+        }));
 
     it("is backed up to S3", () => cliOk(stack, "backup now"));
 
