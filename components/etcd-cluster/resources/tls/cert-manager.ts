@@ -11,8 +11,9 @@ import { CERT_MANAGER_GROUP, parseIssuer, type IssuerRef } from "../../settings/
 import { isSet, resolved, type Options } from "../../settings/options";
 import { certManagerLifetimeMs } from "../../settings/options/cert-manager-lifetime";
 import { EtcdTlsKeyAlgorithm } from "../../settings/types/tls";
-import { annotationsOf, FORCED, metadata } from "../shared/metadata";
+import { omitUndefined } from "../../util/omit-undefined";
 import { withClientMetadata } from "../shared/client-metadata";
+import { annotationsOf, FORCED, metadata, unforcedMetadata, type Metadata } from "../shared/metadata";
 import { certificateNames } from "./subject-alternative-names";
 
 /** The Kubernetes SDK has no types for these custom resources. */
@@ -50,6 +51,12 @@ function object(options: Options, kind: CertManagerObject["kind"], name: string,
     };
 }
 
+/** The metadata that cert-manager gives to a Certificate's Secret. */
+function secretMetadata(options: Options, secretName: string): Pick<Metadata, "labels" | "annotations"> {
+    const { labels, annotations } = unforcedMetadata(options, secretName);
+    return omitUndefined({ labels, annotations });
+}
+
 const issuerOf = (name: string): IssuerRef => ({ name, kind: "Issuer", group: CERT_MANAGER_GROUP });
 
 export function selfSignedIssuer(options: Options): CertManagerObject {
@@ -62,7 +69,7 @@ export function caCertificate(options: Options): CertManagerObject {
         isCA: true,
         commonName: `${options.name} CA`,
         secretName: ca,
-        secretTemplate: { labels: metadata(options, ca).labels, annotations: annotationsOf(options) },
+        secretTemplate: secretMetadata(options, ca),
         ...CA_LIFETIME,
         usages: ["cert sign", "crl sign", "digital signature"],
         // The key never changes, so certificates stay valid when the CA certificate is renewed.
@@ -87,7 +94,7 @@ interface Request {
 
 /** A Certificate from `tlsIssuer` or the private CA, stored in a Secret of the same name. */
 function certificate(options: Options, secretName: string, request: Request, client?: ClientLayout): CertManagerObject {
-    const secretTemplate = { labels: metadata(options, secretName).labels, annotations: annotationsOf(options) };
+    const secretTemplate = secretMetadata(options, secretName);
     return object(options, "Certificate", secretName, {
         ...request,
         secretName,
