@@ -130,9 +130,10 @@ describe("pulumi in the shell of a target", () => {
         );
         fs.chmodSync(program, 0o755);
         const bin = pulumiWithSettings(directory, program);
-        const file = (line: string, env: NodeJS.ProcessEnv = {}) =>
+        const file = (line: string, env: NodeJS.ProcessEnv = {}, cwd = CHECKOUT) =>
             path.basename(
                 execFileSync(path.join(bin, "pulumi"), line.split(" "), {
+                    cwd,
                     env: { PATH: process.env.PATH, ...env },
                     encoding: "utf8",
                 }).trim(),
@@ -155,6 +156,13 @@ describe("pulumi in the shell of a target", () => {
             assert.equal(file(line), `Pulumi.${stack}.yaml`, line);
         }
         assert.equal(file("up", { PULUMI_STACK: "other" }), "Pulumi.other.yaml");
+        assert.equal(file("up", {}, path.join(CHECKOUT, "docs")), "Pulumi.dev.yaml");
+        assert.equal(file("up -C ../..", {}, path.join(CHECKOUT, "examples/yaml")), "Pulumi.dev.yaml");
+
+        // Another project keeps its own settings.
+        assert.equal(file("up", {}, path.join(CHECKOUT, "examples/yaml")), "");
+        assert.equal(file("up --cwd examples/yaml"), "");
+        assert.equal(file("up --cwd=examples/yaml"), "");
     });
 });
 
