@@ -37,7 +37,9 @@ export function readsInput(args: string[]): boolean {
 export function bestMember({ members, cluster }: View): Member {
     const member = members.find(({ report }) => report?.hasQuorum) ?? members.find(({ report }) => report?.metrics);
     if (!member) {
-        throw new Error(`no pod answers with a running etcd. Next: ${cluster.command("doctor")}`);
+        throw new Error(
+            `no pod of ${cluster.name} in namespace ${cluster.namespace} answers with a running etcd. Next: ${cluster.command("doctor")}`,
+        );
     }
     return member;
 }

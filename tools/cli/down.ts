@@ -43,7 +43,7 @@ async function downLocal(choice: Choice, target: Target): Promise<number> {
         await stopLocalCluster(LOCAL);
         fs.rmSync(target.directory, { recursive: true, force: true });
         say(
-            "- removed the local cluster and the stack, so `pulumi stack rm` is not needed; the tools stay in the cache",
+            "- removed the local cluster and all its stacks, so `pulumi stack rm` is not needed; the tools stay in the cache",
         );
         return 0;
     });
@@ -57,7 +57,7 @@ function downKind({ directory }: Target): Promise<number> {
         fs.rmSync(directory, { recursive: true, force: true });
         say(
             exists
-                ? "- removed the kind cluster and the stack; the tools stay in the cache"
+                ? "- removed the kind cluster and all its stacks; the tools stay in the cache"
                 : "- nothing to remove: `npm run up` has created no kind cluster",
         );
         return 0;
