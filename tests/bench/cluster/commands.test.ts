@@ -6,7 +6,7 @@ import { resolve } from "../../../components/etcd-cluster/settings/options/resol
 import { exits } from "../../support/e2e/cli";
 import { EtcdView } from "../../support/e2e/etcd";
 import { kubectl } from "../../support/e2e/kubectl";
-import { createOwnStack } from "../../support/e2e/own-project";
+import { createOwnStack, installedProject } from "../../support/e2e/own-project";
 import type { EtcdStack } from "../../support/e2e/stack";
 import { watchGap } from "../../support/e2e/write-gap";
 import { waitFor } from "../../support/shell/wait";
@@ -44,6 +44,12 @@ async function scalePlain(stack: EtcdStack): Promise<void> {
 async function scaleOurs(stack: EtcdStack): Promise<void> {
     await stack.configure({ replicas: 5 });
     await stack.upped();
+}
+
+async function timePreview(stack: EtcdStack): Promise<number> {
+    const begun = performance.now();
+    await exits(0, stack, "pulumi preview --expect-no-changes");
+    return (performance.now() - begun) / 1000;
 }
 
 /** The longest write gap during `work`, for a client of the output `endpoints`. */
@@ -99,16 +105,22 @@ describe("the everyday commands", () => {
         await kubectl("delete", "namespace", stack.namespace);
     };
 
-    // The sides take turns, so that the machine's noise reaches both.
+    // The programs take turns, so that the machine's noise reaches all.
     it("are measured for a preview", async () => {
         const stacks = { plain: await createStack("plain"), ours: await createStack("ours") };
         await stacks.plain.upped();
         await stacks.ours.upped();
+        await exits(0, stacks.ours, "pulumi stack export --show-secrets --file exported.json");
+        const programs = {
+            "`pulumi preview` without changes": path.join(installedProject(), "index.ts"),
+            "the same resources, replayed from the state": path.join(__dirname, "replay-program/index.ts"),
+        };
         for (let run = 0; run < PREVIEWS; run++) {
-            for (const side of ["plain", "ours"] as const) {
-                const begun = performance.now();
-                await exits(0, stacks[side], "pulumi preview --expect-no-changes");
-                figures.note("`pulumi preview` without changes", "s", side, (performance.now() - begun) / 1000);
+            const baseline = await timePreview(stacks.plain);
+            for (const [what, program] of Object.entries(programs)) {
+                fs.copyFileSync(program, path.join(stacks.ours.project!, "index.ts"));
+                figures.note(what, "s", "ours", await timePreview(stacks.ours));
+                figures.note(what, "s", "plain", baseline);
             }
         }
         await kubectl("delete", "namespace", stacks.plain.namespace, stacks.ours.namespace);
