@@ -6,6 +6,8 @@ set -eu
 busybox ip link set lo up
 mount -t tmpfs -o mode=0755 sandbox /mnt
 export SCRIPTS_SANDBOX=/mnt
+# The sandbox has no route to a proxy.
+unset HTTPS_PROXY https_proxy HTTP_PROXY http_proxy
 
 "$@" &
 child=$!

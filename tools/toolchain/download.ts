@@ -9,21 +9,27 @@ import * as path from "path";
 import { must } from "../support/run";
 import { cacheDirectory } from "../support/paths";
 import { say, step, type Report } from "../support/progress";
+import { explainFailure, httpProxyFor, request } from "./fetch";
 import { systemTools } from "./packages";
 
-const TIMEOUT_MS = 8_000;
 const REMEMBER_MS = 6 * 3600_000;
 const RETRY = "If this stops the command, run it again, or download the program yourself and put it on PATH.";
 
+/** The file that records a failure. A failure with another proxy, or with none, says nothing about the current one. */
+function recordOf(site: string): string {
+    const proxy = httpProxyFor(`https://${site}`);
+    return cacheDirectory("unreachable", proxy ? `${site} through ${proxy.host}` : site);
+}
+
 /** Whether `site` was recently unreachable. */
 export function isKnownUnreachable(site: string): boolean {
-    const file = cacheDirectory("unreachable", site);
+    const file = recordOf(site);
     return fs.existsSync(file) && Date.now() - fs.statSync(file).mtimeMs < REMEMBER_MS;
 }
 
 export function rememberUnreachable(site: string): void {
     fs.mkdirSync(cacheDirectory("unreachable"), { recursive: true });
-    fs.writeFileSync(cacheDirectory("unreachable", site), "");
+    fs.writeFileSync(recordOf(site), "");
 }
 
 /** A program or a .tar.gz, .zip or .conda file, with its checksum or the URL of a file in the format of sha256sum. */
@@ -46,7 +52,7 @@ export async function download(archives: Archive[], programs: string[], director
             const name = path.posix.basename(archive.url);
             const fetched = await step(`downloading ${name} from ${sites[index]}`, (report) =>
                 fetchArchive(archive, report).catch((error: Error) =>
-                    say(`  cannot download ${archive.url}: ${error.message}\n  ${RETRY}`),
+                    say(`  ${explainFailure(archive.url, error)}\n  ${RETRY}`),
                 ),
             );
             if (!fetched) {
@@ -81,21 +87,6 @@ async function fetchArchive(archive: Archive, report: Report): Promise<{ content
         report(`${size >> 20} of ${total >> 20} MiB`);
     }
     return { content: Buffer.concat(parts), checksums };
-}
-
-/** Fetches `url`. The timeout covers only the response headers. */
-async function request(url: string): Promise<Response> {
-    const abort = new AbortController();
-    const timer = setTimeout(() => abort.abort(), TIMEOUT_MS);
-    try {
-        const response = await fetch(url, { signal: abort.signal });
-        if (!response.ok || !response.body) {
-            throw new Error(`${url} answered ${response.status}`);
-        }
-        return response;
-    } finally {
-        clearTimeout(timer);
-    }
 }
 
 function verify(archive: Buffer, checksums: string, name: string): void {

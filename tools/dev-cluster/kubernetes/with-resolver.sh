@@ -7,4 +7,6 @@ if [ "${1-}" != --inside ]; then
 fi
 mount --bind "$2" "$(readlink -f /etc/resolv.conf)"
 shift 2
+# The cluster's network has no route to a proxy, so kubectl and Pulumi must reach the API server directly.
+unset HTTPS_PROXY https_proxy HTTP_PROXY http_proxy
 exec "$@"
