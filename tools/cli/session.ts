@@ -53,17 +53,16 @@ async function open(target: Target, start: boolean): Promise<Session> {
             target.directory,
             "npm run down -- --kind && npm run up -- --kind",
         );
-        const stack = await openStack(target.directory, kubeconfig, [], [path.dirname(kubectl)]);
+        const stack = await openStack(target.directory, kubeconfig, [], [kubectl]);
         return { target, context, stack, enter: [] };
     }
     const cluster = await localCluster(start);
     const tools = await resolveTools(CLIENTS);
-    const directories = [...new Set(Object.values(tools).map((file) => path.dirname(file)))];
     const { kubeconfig, enter } = cluster;
     return {
         target,
         context: CONTEXT,
-        stack: await openStack(target.directory, kubeconfig, enter, directories),
+        stack: await openStack(target.directory, kubeconfig, enter, Object.values(tools)),
         enter,
     };
 }

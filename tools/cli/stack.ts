@@ -11,7 +11,7 @@ import { parse } from "yaml";
 import { identityOf } from "../support/lock";
 import { must, show } from "../support/run";
 import { cacheDirectory, CHECKOUT } from "../support/paths";
-import { find } from "../toolchain/packages";
+import { find, pathWith } from "../toolchain/packages";
 import { pulumiEnvironment } from "../toolchain/pulumi";
 import { kubectlOf, type Kubectl } from "./kubectl";
 
@@ -30,12 +30,12 @@ export interface Stack {
     exists(): boolean;
 }
 
-/** Opens the stack in `directory`. Programs run behind the command prefix `enter`, with `directories` first on PATH. */
+/** Opens the stack in `directory`. Programs run behind the command prefix `enter`, with `programs` on PATH. */
 export async function openStack(
     directory: string,
     kubeconfig: string,
     enter: string[],
-    directories: string[],
+    programs: string[],
 ): Promise<Stack> {
     fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
     const settings = path.join(directory, `Pulumi.${STACK}.yaml`);
@@ -45,7 +45,7 @@ export async function openStack(
     const base = await pulumiEnvironment(path.join(directory, "state"), passphrase(directory));
     const env = {
         ...base,
-        PATH: [...directories, base.PATH].join(":"),
+        PATH: pathWith(programs, base.PATH),
         KUBECONFIG: kubeconfig,
         PULUMI_STACK: STACK,
         PULUMI_OPTION_CONFIG_FILE: settings,

@@ -1,10 +1,9 @@
 /** Puts the programs that tests need on PATH. */
-import * as path from "path";
+import { pathWith } from "../toolchain/packages";
 
-/** `env` with the directories of `tools` at the front of PATH. */
+/** `env` with `tools` on its PATH. */
 export function withTools(tools: Record<string, string>, env: NodeJS.ProcessEnv = process.env): NodeJS.ProcessEnv {
-    const directories = [...new Set(Object.values(tools).map((file) => path.dirname(file)))];
-    return { ...env, PATH: [...directories, env.PATH].join(":") };
+    return { ...env, PATH: pathWith(Object.values(tools), env.PATH) };
 }
 
 let previous: Promise<unknown> = Promise.resolve();

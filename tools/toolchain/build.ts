@@ -9,9 +9,12 @@ import type { Recipe } from "./recipes";
 /** The linker strips the debug information anyway, and not generating it makes the build about 10% faster. */
 const NO_DEBUG_INFO = ["-gcflags=all=-dwarf=false"];
 
-/** Builds all programs of a recipe into `directory`. Throws if Go is missing or fails. */
-export async function build(name: string, recipe: Recipe, directory: string): Promise<void> {
-    await requireGo(name);
+/**
+ * Builds all programs of a recipe into `directory`. Throws if Go is missing or fails. `mismatch` says why the program on
+ * PATH is unsuitable.
+ */
+export async function build(name: string, recipe: Recipe, directory: string, mismatch?: string): Promise<void> {
+    await requireGo(`${mismatch ?? `${name} ${recipe.version} is missing`}. It was not downloaded, and building it`);
     const work = `${directory}.building`;
     fs.rmSync(work, { recursive: true, force: true });
     fs.mkdirSync(path.join(work, "bin"), { recursive: true });
@@ -68,7 +71,7 @@ async function download(module: string, cwd: string): Promise<string> {
 
 /** Copies the subdirectory `part` of a module into `directory`. Throws if Go is missing or fails. */
 export async function extract(module: string, part: string, directory: string): Promise<void> {
-    await requireGo(module);
+    await requireGo(`fetching ${module}`);
     await fill(directory, `fetching ${part} of ${module}`, async (work) => {
         fs.cpSync(path.join(await download(module, work), part), work, { recursive: true });
         await must(["chmod", "-R", "u+w", work]);
@@ -127,13 +130,11 @@ async function go(args: string[], cwd: string, report?: Report): Promise<string>
 /** From this minor version on, Go downloads the toolchain that a module requires. */
 const MIN_GO_MINOR = 24;
 
-async function requireGo(name: string): Promise<void> {
+async function requireGo(task: string): Promise<void> {
     const version = await must(["go", "version"]).catch(() => "");
     const [, minor] = /\bgo1\.(\d+)/.exec(version) ?? [];
     if (!(Number(minor) >= MIN_GO_MINOR)) {
         const found = version && ` Found: ${version.trim()}.`;
-        throw new Error(
-            `${name} is not on PATH and was not downloaded. Building it needs Go 1.${MIN_GO_MINOR} or later (https://go.dev/dl/).${found}`,
-        );
+        throw new Error(`${task} needs Go 1.${MIN_GO_MINOR} or later (https://go.dev/dl/).${found}`);
     }
 }

@@ -19,19 +19,20 @@ import { RELEASES } from "./releases";
 /** Returns the absolute paths of the named recipes' programs. */
 export async function resolveTools(names: string[]): Promise<Record<string, string>> {
     const tools: Record<string, string> = {};
-    const missing: string[] = [];
+    const missing = new Map<string, Search>();
     for (const name of names) {
-        const found = (await onPath(RECIPES[name]!)) ?? inCache(name);
+        const search = await searchPath(RECIPES[name]!);
+        const found = search.programs ?? inCache(name);
         Object.assign(tools, found);
         if (!found) {
-            missing.push(name);
+            missing.set(name, search);
         }
     }
-    if (missing.length > 0) {
-        say(`- installing into the cache (first run only): ${missing.join(", ")}`);
+    if (missing.size > 0) {
+        say(`- installing into the cache (first run only): ${[...missing.keys()].join(", ")}`);
         await withLock(cacheDirectory("tools", "lock"), "the tool cache", async () => {
-            for (const name of missing) {
-                Object.assign(tools, inCache(name) ?? (await install(name)));
+            for (const [name, { mismatch }] of missing) {
+                Object.assign(tools, inCache(name) ?? (await install(name, mismatch)));
             }
         });
     }
@@ -50,26 +51,39 @@ function inCache(name: string): Record<string, string> | undefined {
     return programs.every(([, file]) => fs.existsSync(file)) ? Object.fromEntries(programs) : undefined;
 }
 
-/** A recipe's programs on PATH, or undefined if one is missing or has an unsuitable version. */
-async function onPath(recipe: Recipe): Promise<Record<string, string> | undefined> {
-    const found: Record<string, string> = {};
+interface Search {
+    /** The recipe's programs, if all are on PATH in a suitable version. */
+    programs?: Record<string, string>;
+    /** Names a program on PATH that has an unsuitable version. */
+    mismatch?: string;
+}
+
+async function searchPath(recipe: Recipe): Promise<Search> {
+    const programs: Record<string, string> = {};
     for (const program of Object.keys(recipe.programs)) {
         const file = find(program);
         const versionArgs = versionArgsOf(recipe, program);
-        if (!file || !versionArgs || !(await hasAcceptedVersion(file, versionArgs, recipe))) {
-            return undefined;
+        if (!file || !versionArgs) {
+            return {};
         }
-        found[program] = file;
+        const printed = await collect([file, ...versionArgs], { timeout: 10_000 }).then(
+            ({ stdout, stderr }) => stdout + stderr,
+            () => "",
+        );
+        if (!recipe.accepts!(printed)) {
+            const version = /\d+\.\d+\.\d+/.exec(printed)?.[0];
+            const found = version ? `is version ${version}` : "reports no version";
+            return { mismatch: `${file} ${found}, but version ${recipe.needs ?? recipe.version} is needed` };
+        }
+        programs[program] = file;
     }
-    return found;
+    return { programs };
 }
 
-async function hasAcceptedVersion(file: string, versionArgs: string[], recipe: Recipe): Promise<boolean> {
-    const { stdout, stderr } = await collect([file, ...versionArgs], { timeout: 10_000 });
-    return recipe.accepts!(stdout + stderr);
-}
-
-async function install(name: string): Promise<Record<string, string>> {
+async function install(name: string, mismatch?: string): Promise<Record<string, string>> {
+    if (mismatch) {
+        say(`  ${mismatch}`);
+    }
     const directory = directoryOf(name);
     fs.rmSync(directory, { recursive: true, force: true });
     const archives = RELEASES[name] ?? [];
@@ -80,7 +94,7 @@ async function install(name: string): Promise<Record<string, string>> {
         if (RECIPES[name]!.isPackaged) {
             return systemTools([name]);
         }
-        await build(name, RECIPES[name]!, directory);
+        await build(name, RECIPES[name]!, directory, mismatch);
     }
     return inCache(name)!;
 }

@@ -40,6 +40,20 @@ const PACKAGES: Record<string, string> = {
 /** The path of a program, or undefined. `bridge` means the CNI plugin, not the iproute2 program of that name. */
 export function find(program: string, searched = process.env.PATH): string | undefined {
     const directories = program === "bridge" ? EXTRA.slice(2) : [...(searched ?? "").split(":"), ...EXTRA];
+    return findIn(directories, program);
+}
+
+/**
+ * A PATH on which each of `files` is found by its name. A directory moves to the front only if that is necessary, because
+ * its other programs could hide those in the cache.
+ */
+export function pathWith(files: string[], searched = process.env.PATH ?? ""): string {
+    const isFound = (file: string): boolean => findIn(searched.split(":"), path.basename(file)) === file;
+    const directories = files.filter((file) => !isFound(file)).map((file) => path.dirname(file));
+    return [...new Set(directories), searched].join(":");
+}
+
+function findIn(directories: string[], program: string): string | undefined {
     return directories.map((directory) => path.join(directory, program)).find((file) => isExecutable(file));
 }
 

@@ -12,7 +12,7 @@ import { cacheDirectory, CHECKOUT } from "../support/paths";
 import { say, step } from "../support/progress";
 import { isKnownUnreachable, rememberUnreachable } from "./download";
 import { resolveTools } from "./index";
-import { find } from "./packages";
+import { find, pathWith } from "./packages";
 import { standIns } from "./stand-ins";
 
 const PROVIDERS = ["kubernetes", "random", "tls"];
@@ -27,7 +27,7 @@ export async function pulumiEnvironment(backend: string, passphraseFile: string)
     fs.mkdirSync(backend, { recursive: true });
     const base: NodeJS.ProcessEnv = {
         ...process.env,
-        PATH: [path.dirname(pulumi!), process.env.PATH].join(":"),
+        PATH: pathWith([pulumi!]),
         PULUMI_HOME: home,
         PULUMI_BACKEND_URL: `file://${backend}`,
         PULUMI_CONFIG_PASSPHRASE_FILE: passphraseFile,

@@ -36,6 +36,8 @@ export interface Recipe {
     versionArgs?: string[];
     /** Whether the printed version is suitable. */
     accepts?: (printed: string) => boolean;
+    /** The suitable versions, for messages. Defaults to `version`. */
+    needs?: string;
     /** The modules to require. They determine the versions of their dependencies. */
     modules: string[];
     /** Values for the linker's -X. */
@@ -119,6 +121,7 @@ export const RECIPES: Record<string, Recipe> = {
         programs: { pulumi: "github.com/pulumi/pulumi/pkg/v3/cmd/pulumi" },
         versionArgs: ["version"],
         accepts: (printed) => atLeast(/v(\d+\.\d+\.\d+)/.exec(printed)?.[1] ?? "0.0.0", MIN_PULUMI),
+        needs: `${MIN_PULUMI} or later`,
         modules: [`github.com/pulumi/pulumi/pkg/v3/cmd/pulumi@v${PULUMI}`],
         values: { "github.com/pulumi/pulumi/sdk/v3/go/common/version.Version": `v${PULUMI}` },
     },
@@ -183,7 +186,12 @@ export const RECIPES: Record<string, Recipe> = {
         source: RESIDENT_KUBECTL,
         modules: [],
     },
-    coredns: { ...addon(COREDNS, "coredns", "addons/coredns"), versionArgs: ["-version"], accepts: mentions(COREDNS) },
+    coredns: {
+        ...addon(COREDNS, "coredns", "addons/coredns"),
+        versionArgs: ["-version"],
+        accepts: mentions(COREDNS),
+        needs: COREDNS,
+    },
     rclone: {
         get version() {
             return `${RCLONE}-${hashOfSource(RCLONE_SOURCE)}`;
@@ -191,6 +199,7 @@ export const RECIPES: Record<string, Recipe> = {
         programs: { rclone: "rclone" },
         versionArgs: ["version"],
         accepts: mentions(RCLONE),
+        needs: RCLONE,
         source: RCLONE_SOURCE,
         modules: [],
         values: { "github.com/rclone/rclone/fs.Version": `v${RCLONE}` },
