@@ -2,11 +2,15 @@
  * Programs from the operating system: the container runtime, network tools and a static busybox. On Debian and Ubuntu,
  * missing ones are installed automatically.
  */
+import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
 import { collect, must } from "../support/run";
+import { withLock } from "../support/lock";
+import { cacheDirectory } from "../support/paths";
 import { step } from "../support/progress";
+import { fill } from "./build";
 
 /** Directories outside PATH where distributions install these programs. */
 const EXTRA = ["/usr/sbin", "/sbin", "/usr/lib/cni", "/opt/cni/bin"];
@@ -70,18 +74,47 @@ function isExecutable(file: string): boolean {
  * Returns the programs' paths, after installing missing packages. If it cannot install them, it throws and names them.
  */
 export async function systemTools(programs: string[]): Promise<Record<string, string>> {
-    const missing = programs.filter((program) => !find(program));
+    const missing = programs.filter((program) => program !== "busybox" && !find(program));
     if (missing.length > 0) {
         await install([...new Set(missing.flatMap((program) => PACKAGES[program]!.split(" ")))]);
     }
-    return Object.fromEntries(programs.map((program) => [program, find(program)!]));
+    const tools = Object.fromEntries(programs.map((program) => [program, find(program)!]));
+    return programs.includes("busybox") ? { ...tools, busybox: findStaticBusybox() ?? (await unpackBusybox()) } : tools;
+}
+
+/** The busybox on PATH, unless it needs shared libraries, which pods do not have. ldd prints an address for each library. */
+function findStaticBusybox(): string | undefined {
+    const file = find("busybox");
+    return file && !spawnSync("ldd", [file], { encoding: "utf8" }).stdout?.includes("(0x") ? file : undefined;
+}
+
+/** Unpacks busybox-static into the cache. Installing it would remove the host's busybox package. */
+async function unpackBusybox(): Promise<string> {
+    if (!find("apt-get")) {
+        const problem = find("busybox") ? `${find("busybox")} is linked dynamically` : "busybox is not on PATH";
+        throw new Error(`${problem}. Pods need a static busybox: put one first on PATH, under that name.`);
+    }
+    const directory = cacheDirectory("tools", "busybox-static");
+    await withLock(`${directory}.lock`, "busybox", async () => {
+        if (!fs.existsSync(directory)) {
+            await fill(directory, "unpacking the Debian package busybox-static into the cache", async (work) => {
+                await aptGet(["download", "busybox-static"], work);
+                await must(["dpkg-deb", "--extract", path.join(work, fs.readdirSync(work)[0]!), work]);
+            });
+        }
+    });
+    return findIn([path.join(directory, "usr/bin"), path.join(directory, "bin")], "busybox")!;
 }
 
 const canInstall = (): boolean => find("apt-get") !== undefined && process.getuid?.() === 0;
 
 /** Names the programs that are missing and cannot be installed. Undefined if there are none. */
 export function programsUnavailable(programs: string[]): string | undefined {
-    const missing = programs.filter((program) => !find(program) && !(program in PACKAGES && canInstall()));
+    const missing = programs.filter((program) =>
+        program === "busybox"
+            ? !findStaticBusybox() && !find("apt-get")
+            : !find(program) && !(program in PACKAGES && canInstall()),
+    );
     return missing.length > 0
         ? `it needs ${missing.map((program) => PACKAGES[program] ?? program).join(", ")}.`
         : undefined;
@@ -95,13 +128,15 @@ export async function install(packages: string[]): Promise<void> {
             `required programs are missing. Install these packages (Debian names) with your package manager: ${names}`,
         );
     }
-    const env = { ...process.env, DEBIAN_FRONTEND: "noninteractive" };
-    await step(`installing Debian packages: ${names}`, async () => {
-        const options = ["-y", "-qq", "-o", "DPkg::Lock::Timeout=300", "--no-install-recommends"];
-        const attempt = await collect(["apt-get", "install", ...options, ...packages], { env });
-        if (attempt.status !== 0) {
-            await must(["apt-get", "update", "-qq"], { env });
-            await must(["apt-get", "install", ...options, ...packages], { env });
-        }
-    });
+    const options = ["-y", "-qq", "-o", "DPkg::Lock::Timeout=300", "--no-install-recommends"];
+    await step(`installing Debian packages: ${names}`, () => aptGet(["install", ...options, ...packages]));
+}
+
+/** Runs apt-get. The package lists may be missing or outdated, so after a failure it updates them and tries again. */
+async function aptGet(args: string[], cwd?: string): Promise<void> {
+    const options = { cwd, env: { ...process.env, DEBIAN_FRONTEND: "noninteractive" } };
+    if ((await collect(["apt-get", ...args], options)).status !== 0) {
+        await must(["apt-get", "update", "-qq"], options);
+        await must(["apt-get", ...args], options);
+    }
 }
