@@ -99,7 +99,7 @@ export function refuseIfChanged(confirmed: Plan, current: Plan): void {
 }
 
 /** Prompts the user. The answer is empty if standard input ends first. */
-async function ask(question: string): Promise<string> {
+export async function ask(question: string): Promise<string> {
     const terminal = createInterface({ input: process.stdin, output: process.stderr });
     const closed = new Promise<string>((resolve) => terminal.once("close", () => setImmediate(resolve, "")));
     try {
