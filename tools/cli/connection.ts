@@ -71,6 +71,7 @@ function noStack(managedProblem: string | undefined, pulumiProblem: string): str
         `  pulumi: ${pulumiProblem}`,
         "For a stack that `pulumi up` created, run `pulumi stack select NAME` or add `-- --stack NAME`.",
         "For a stack that `npm run up -- --context NAME` created, add the same `-- --context NAME`.",
+        "For the kind cluster while KUBECONFIG is exported, add `-- --kind`.",
         "To create a cluster, run `npm run up` or follow the quick start in README.md.",
     ].join("\n");
 }

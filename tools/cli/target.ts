@@ -8,10 +8,12 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
+import { ask } from "../../cli/plans/plan";
 import { readKubeconfig, targetOf as findCluster } from "../../stacks/kubeconfig";
 import { hasKindCluster } from "../dev-cluster/kind";
 import { localClusterUnavailable } from "../dev-cluster/kubernetes";
 import { cacheDirectory } from "../support/paths";
+import { say } from "../support/progress";
 
 export interface Choice {
     context?: string;
@@ -63,6 +65,25 @@ export function targetOf(choice: Choice): Target {
     return { directory: cacheDirectory("stacks", key), own };
 }
 
+/**
+ * Many users export KUBECONFIG for other work, and expect a local cluster. So if only that variable chose the target, this
+ * offers --kind and asks, unless --yes was given or there is no terminal. Throws if the user declines.
+ */
+export async function confirmContext(command: "up" | "down", choice: Choice): Promise<void> {
+    const { own } = targetOf(choice);
+    if (!own || choice.context !== undefined) {
+        return;
+    }
+    say(`- KUBECONFIG is exported. For a cluster on this machine instead, run: npm run ${command} -- --kind`);
+    if (choice.yes || !process.stdin.isTTY) {
+        return;
+    }
+    const action = command === "up" ? "Deploy etcd to" : "Destroy the stack of `npm run up` in";
+    if (!/^y(es)?$/i.test(await ask(`${action} your context ${own.context} (${own.server})? [y/N] `))) {
+        throw new Error("not confirmed, so nothing was done.");
+    }
+}
+
 /** On a user's cluster Pulumi asks for confirmation, unless --yes was given or there is no terminal. */
 export function confirmation({ own }: Target, { yes }: Choice): string[] {
     return own && !yes && process.stdin.isTTY ? [] : ["--yes"];
@@ -72,15 +93,16 @@ export function confirmation({ own }: Target, { yes }: Choice): string[] {
 function ownCluster(context: string | undefined): { context: string; server: string; kubeconfig: string } {
     const kubeconfig = defaultKubeconfig();
     const config = readKubeconfig({ kubeconfig });
+    const hint = context === undefined ? ". For a cluster on this machine, add `-- --kind`." : "";
     if (!config) {
-        throw new Error(`there is no readable kubeconfig at ${kubeconfig}`);
+        throw new Error(`there is no readable kubeconfig at ${kubeconfig}${hint}`);
     }
     const name = context ?? config["current-context"];
     const cluster = findCluster({ kubeconfig, context: name });
     if (!cluster) {
         const known = config.contexts.map((each) => each.name);
         throw new Error(
-            `${kubeconfig} has no usable context "${name}". Its contexts are: ${known.join(", ") || "none"}`,
+            `${kubeconfig} has no usable context "${name}". Its contexts are: ${known.join(", ") || "none"}${hint}`,
         );
     }
     // The address is part of the name of the stack's directory, which has never included a final slash.
