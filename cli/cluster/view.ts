@@ -183,6 +183,10 @@ export const desiredReplicas = ({ statefulSet }: View): number => statefulSet?.s
 
 export const isFenced = ({ report }: Member): boolean => isFence(parseReason(report?.status ?? ""));
 
+/** Whether the member's volume was copied from another namespace. Its pod accepts a restore, but no recovery. */
+export const isFromOtherNamespace = ({ report }: Pick<Member, "report">): boolean =>
+    parseReason(report?.status ?? "").code === "held-other-namespace";
+
 export const hasAlarm = ({ membership }: View, type: string): boolean =>
     membership?.alarms.some((alarm) => alarm.type === type) ?? false;
 

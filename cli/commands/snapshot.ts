@@ -5,8 +5,7 @@ import * as path from "path";
 import { checkSnapshot, transfer, upload, UPLOADED } from "../backup/snapshot-file";
 import { ETCDCTL, execArguments, type Cluster } from "../cluster/cluster";
 import { DATA_ROOT, RESERVE_BYTES } from "../cluster/pod-report";
-import { parseReason } from "../cluster/reason";
-import { memberAt, readView, type Member, type View } from "../cluster/view";
+import { isFromOtherNamespace, memberAt, readView, type Member, type View } from "../cluster/view";
 import { EXIT, Refusal } from "../support/errors";
 import { print, quoted, log, formatSize, type OutputOptions } from "../support/output";
 
@@ -22,8 +21,9 @@ const COPY = `cd ${DATA_ROOT}/default.etcd/member/snap && cat db && sha256sum <d
 
 export async function saveSnapshot(cluster: Cluster, options: Options, file: string): Promise<number> {
     const view = await readView(cluster);
-    const { name, report } = options.member === undefined ? chooseSnapshotSource(view) : memberAt(view, options.member);
-    const isCopy = parseReason(report?.status ?? "").code === "held-other-namespace";
+    const member = options.member === undefined ? chooseSnapshotSource(view) : memberAt(view, options.member);
+    const { name, report } = member;
+    const isCopy = isFromOtherNamespace(member);
     if (!report || !(report.hasQuorum || isCopy)) {
         throw new Refusal(`a snapshot needs a member with a quorum. Next: ${cluster.command("doctor")}`);
     }

@@ -13,7 +13,16 @@ import {
     type Request,
 } from "../cluster/recovery-request";
 import { takesRequests } from "../cluster/versions";
-import { findObject, hasAlarm, jobEndCondition, memberAt, memberReason, type Member, type View } from "../cluster/view";
+import {
+    findObject,
+    hasAlarm,
+    isFromOtherNamespace,
+    jobEndCondition,
+    memberAt,
+    memberReason,
+    type Member,
+    type View,
+} from "../cluster/view";
 import { expiredOnMembers } from "../doctor/certificates";
 import { diagnose } from "../doctor/diagnose";
 import { otherCluster } from "../doctor/kept-volumes";
@@ -69,6 +78,18 @@ function refuseForeignVolumes(view: View, members: Member[]): void {
     if (member) {
         const { advice, next } = otherCluster(view, member);
         throw new Refusal(`the volume of ${member.name} holds data of another cluster. ${advice}`, next);
+    }
+}
+
+/** Refuses if all the data that a recovery could use comes from another namespace. */
+function refuseCopiedVolumes(view: View, { member }: RecoveryOptions): void {
+    const candidates = member === undefined ? view.members : [memberAt(view, member)];
+    const withData = candidates.filter(({ report }) => report?.hasData);
+    if (withData.length > 0 && withData.every(isFromOtherNamespace)) {
+        throw refusal(
+            view,
+            `the data of ${joinNames(withData)} comes from another namespace, so it needs a restore. See docs/disaster-recovery.md, 'Volumes from another namespace'.`,
+        );
     }
 }
 
@@ -172,6 +193,7 @@ export function planRecovery(view: View, options: RecoveryOptions): Plan & { tar
         );
     }
     refuseUnlessSupported(view, "docs/config-procedures.md, 'Recover from one member'");
+    refuseCopiedVolumes(view, options);
     const target = chooseRecoverySource(view, options);
     refuseForeignVolumes(view, [target]);
     const memberRaftIndex = ({ report }: Member) => report?.metrics?.raftIndex;
@@ -261,7 +283,7 @@ export function planRestore(
     if (source.size !== undefined) {
         refuseUnlessFitting(view, target, source.size, source.isFile);
     }
-    const survivor = view.members.find((member) => member.report && !isLost(member));
+    const survivor = view.members.find((member) => member.report && !isLost(member) && !isFromOtherNamespace(member));
     const silent = view.members.filter(
         (member) => !member.report && member !== target && !options.replace?.includes(member.ordinal),
     );

@@ -310,13 +310,16 @@ describe("the rollout beside kept volumes", () => {
         assert.ok(!offers(KEPT, 'echo "0 foreign wait x" >"$SCRATCH_DIR/causes-new"'));
     });
 
-    it("reports that offer as a final cause", () => {
+    it("reports that offer as a final cause, after the steps for copied volumes, which refuse a recovery", () => {
         const shell = rollout("new False yes", ...KEPT);
         shell.run(`${GIVEN}
             ${named("clock_elapsed", "observe_events", "observe_conditions")}
             cause_of_pod() { :; }
             cause_refresh`);
-        assert.match(shell.file("state/causes")!, /^- quorum final .*run etcd-cluster recover/);
+        assert.match(
+            shell.file("state/causes")!,
+            /^- quorum final .*'Volumes from another namespace'\. Otherwise.* run etcd-cluster recover/,
+        );
     });
 
     it("replaces a pod that refuses its volume although the new pods run no etcd", () => {

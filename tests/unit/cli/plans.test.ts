@@ -3,8 +3,10 @@ import assert from "node:assert/strict";
 
 import fc from "fast-check";
 
+import type { View } from "../../../cli/cluster/view";
 import { buildStatus } from "../../../cli/commands/status";
 import { diagnose } from "../../../cli/doctor/diagnose";
+import { advise } from "../../../cli/plans/accepted-advice";
 import { refuseIfChanged, type Plan } from "../../../cli/plans/plan";
 import { planContinuation, planRecovery, planRestore, resumable } from "../../../cli/plans/recoveries";
 import { planReclaim } from "../../../cli/plans/reclaim";
@@ -185,6 +187,33 @@ describe("a recovery while members with data have crashed", () => {
     it("names their repair, and warns of their writes if the user insists", () => {
         assert.throws(() => planRecovery(reading, {}), /resources\.limits\.memory[^]*--member/);
         assert.match(planRecovery(reading, { member: 2 }).text.join(), /Newer writes may be on db-0 and db-1/);
+    });
+});
+
+describe("kept volumes without a quorum", () => {
+    const copy = (n: number) =>
+        member(n, { hasQuorum: false, metrics: undefined, status: "HELD\nreason-code: held-other-namespace" });
+    const empty = [1, 2].map(KINDS["down, empty"]);
+    const copies = [supported([0, 1, 2].map(copy)), supported([copy(0), ...empty])];
+
+    it("get a recovery from the doctor, unless they come from another namespace", () => {
+        const next = (reading: View) => advise(reading, [])[0]!.next;
+        assert.match(next(supported([member(0, LEADERLESS), ...empty])), /^etcd-cluster recover/);
+        copies.forEach((reading) => assert.match(next(reading), /^etcd-cluster snapshot save/));
+    });
+
+    it("are refused by a recovery if they come from another namespace", () => {
+        for (const reading of copies) {
+            assert.throws(() => planRecovery(reading, {}), /'Volumes from another namespace'/);
+            assert.throws(() => planRecovery(reading, { member: 0 }), /'Volumes from another namespace'/);
+        }
+        assert.equal(planRecovery(supported([copy(0), member(1, LEADERLESS), copy(2)]), {}).target.name, "db-1");
+    });
+
+    it("are not offered for a recovery by the plan of a restore if they come from another namespace", () => {
+        const plan = (reading: View) => planRestore(reading, BACKUP, {}).text.join();
+        assert.match(plan(supported([copy(0), member(1, LEADERLESS)])), /db-1 still has data.*etcd-cluster recover/);
+        copies.forEach((reading) => assert.doesNotMatch(plan(reading), /etcd-cluster recover/));
     });
 });
 

@@ -62,6 +62,10 @@ describe("a new stack beside existing PVCs", () => {
         assert.equal(kubectlFor({ context: "prod" }, "apps"), "kubectl --context prod -n apps");
     });
 
+    it("excepts copied volumes from the recovery that it advises for too few", async () => {
+        assert.match(await refusal([pvc(0)]), /'Volumes from another namespace'\. Otherwise.* etcd-cluster recover/);
+    });
+
     it("says that JWTs must be set again", async () => {
         assert.match(await refusal([pvc(0)]), /set authTokenType to jwt first/);
         assert.doesNotMatch(await refusal([pvc(0)], { authTokenType: "jwt" }), /authTokenType/);
