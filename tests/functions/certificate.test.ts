@@ -18,22 +18,35 @@ describe("the members' certificate", () => {
         }
     });
 
+    /** The output of two steps of the rollout, while the previous certificate is mounted. */
+    const stepWith = (env: Record<string, string>, ready: string, ...state: string[]): string[] =>
+        pod("rollout/rollout")
+            .with(env)
+            .has("tls/tls.crt")
+            .has("tls/ca.crt")
+            .has("tls/tls.key")
+            .clusterState(...state)
+            .run(
+                `kube() { echo 'Ready ${ready} Reason "text"'; }
+                pods_read() { echo continues; return 1; }
+                step || true; step || true`,
+            ).out;
+    const ISSUED = "certificate-settings RSA-2048";
+
     it("holds up the rollout until it is Ready with the lifetime and key that are set", () => {
-        const stepWith = (env: Record<string, string>, ready: string): string[] =>
-            pod("rollout/rollout")
-                .with(env)
-                .has("tls/tls.crt")
-                .has("tls/ca.crt")
-                .has("tls/tls.key")
-                .run(
-                    `kube() { echo 'Ready ${ready} Reason "text"'; }
-                    cluster_state_read() { echo continues; return 1; }
-                    step || true; step || true`,
-                ).out;
         const settings = { CERTIFICATE_SETTINGS: "RSA-2048" };
         assert.deepEqual(stepWith(settings, "False"), []);
-        assert.deepEqual(stepWith(settings, "True"), ["continues"]);
+        assert.deepEqual(stepWith(settings, "True"), [`cluster_state_set ${ISSUED}`, "continues"]);
         assert.deepEqual(stepWith({}, "False"), ["continues", "continues"]);
+    });
+
+    it("holds up the rollout after both were unset, until it is Ready with the defaults", () => {
+        assert.deepEqual(stepWith({}, "False", ISSUED), []);
+        assert.deepEqual(stepWith({}, "True", ISSUED), ["cluster_state_set certificate-settings ", "continues"]);
+    });
+
+    it("is not awaited after a migration away from cert-manager", () => {
+        assert.deepEqual(stepWith({ CERTIFICATES: "" }, "False", ISSUED), ["continues", "continues"]);
     });
 
     it("is polled every five seconds", () => {

@@ -9,10 +9,12 @@ certificate_is_mounted() {
     [ -s "$TLS_DIR/tls.crt" ] && [ -s "$TLS_DIR/ca.crt" ] && [ -s "$TLS_DIR/tls.key" ]
 }
 
-# certificate_is_pending: whether the issuer has yet to accept the lifetime or key in CERTIFICATE_SETTINGS. The previous certificate
-# stays mounted if it refuses, so only the Certificate's status shows that.
+# certificate_is_pending: whether the issuer has yet to accept the lifetime or key in CERTIFICATE_SETTINGS, or the defaults after
+# both were unset. The previous certificate stays mounted if it refuses, so only the Certificate's status shows that. Read the cluster
+# state first.
 certificate_is_pending() {
-    [ -n "${CERTIFICATE_SETTINGS:-}" ] && [ ! -e "$STATE_DIR/certified" ]
+    if [ -z "${CERTIFICATES:-}" ] || [ -e "$STATE_DIR/certified" ]; then return 1; fi
+    [ -n "${CERTIFICATE_SETTINGS:-}$(cluster_state_get certificate-settings)" ]
 }
 
 # certificate_poll: checks the Certificates every few seconds, and writes the result to the status and the causes file.
@@ -31,6 +33,7 @@ certificate_poll() {
         log_status "waiting: Certificate $name is not issued: $why"
         return 0
     done
+    cluster_state_set_if_changed certificate-settings "${CERTIFICATE_SETTINGS:-}"
     file_write "$STATE_DIR/certified" yes
     log_status "waiting for the kubelet to mount the certificate"
 }

@@ -98,13 +98,13 @@ made_progress() {
 # step: reads the state and takes at most one action. Succeeds when the rollout is done.
 step() {
     local ordinal why warning
+    if ! cluster_state_read; then
+        log_status "waiting: $KUBE_ERROR"
+        return 1
+    fi
     if ! certificate_is_mounted || certificate_is_pending; then
         certificate_poll
         abort_if_terminal
-        return 1
-    fi
-    if ! cluster_state_read; then
-        log_status "waiting: $KUBE_ERROR"
         return 1
     fi
     lock_observe
