@@ -7,7 +7,7 @@ import { readView } from "../cluster/view";
 import { readOpenItems } from "../doctor/checklist";
 import { readWarnings } from "../doctor/diagnose";
 import type { Finding } from "../doctor/finding";
-import { describeCopy, describeJoin } from "../doctor/old-members";
+import { describeCopy, describeJoin, findUnfinishedMigration } from "../doctor/old-members";
 import { readRejectedClients, type Note } from "../doctor/rejected-clients";
 import { advise } from "../plans/accepted-advice";
 import { EXIT } from "../support/errors";
@@ -24,10 +24,11 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
     }));
     const replacement = findReplacement(view);
     const automatic = replacement ? [`Automatic replacement: ${replacement.text}.`] : [];
+    const unfinishedMigration = findUnfinishedMigration(view);
     if (findings.length > 0) {
         print(
             options,
-            { healthy: false, findings, notes, archive, replacement },
+            { healthy: false, findings, notes, archive, replacement, unfinishedMigration },
             [describe(findings), ...automatic, ...describeCopy(view), ...describeNotes(notes)].join("\n\n"),
         );
         return EXIT.unhealthy;
@@ -47,7 +48,8 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
         ...describeNotes(notes).flatMap((paragraph) => ["", paragraph]),
         ...(checklist.length > 0 ? open : []),
     ];
-    print(options, { healthy: true, findings, notes, checklist, archive, replacement }, lines.join("\n"));
+    const value = { healthy: true, findings, notes, checklist, archive, replacement, unfinishedMigration };
+    print(options, value, lines.join("\n"));
     return EXIT.ok;
 }
 

@@ -40,14 +40,26 @@ export const describeJoin = ({ oldMembers = [] }: View): string[] =>
               `If etcd-cluster migrate from began it, run that again once the applications have moved. Otherwise see ${MANUAL}.`,
           ];
 
-/** The lines about an unfinished copy. Its request stays until `migrate from` has finished, and a restored snapshot implies a frozen source. */
-export function describeCopy(view: View): string[] {
+/** The request of a copy stays until `migrate from` has finished, and a restored snapshot implies a frozen source. */
+function isCopyUnfinished(view: View): boolean {
     const { annotations } = findObject(view, "ConfigMap", view.cluster.names.recoveryRequest)?.metadata ?? {};
-    const request = annotations?.[RECOVER_FROM];
-    return request?.endsWith(` ${COPY_NAME}`) && request === view.state?.recovered
+    const request = annotations?.[RECOVER_FROM] ?? "";
+    return request.endsWith(` ${COPY_NAME}`) && request === view.state?.recovered;
+}
+
+/** The lines about an unfinished copy. */
+export const describeCopy = (view: View): string[] =>
+    isCopyUnfinished(view)
         ? [
               "A copy of etcd-cluster migrate from is unfinished. The old cluster's writes are stopped, so its clients are down until they have moved.",
               "Move them, and run that command again in the stack's directory. To return to the old cluster instead, run etcd-cluster migrate back there.",
           ]
         : [];
+
+/** The method of an unfinished migration, for the doctor's JSON. */
+export function findUnfinishedMigration(view: View): "copy" | "join" | undefined {
+    if (isCopyUnfinished(view)) {
+        return "copy";
+    }
+    return view.oldMembers?.length ? "join" : undefined;
 }
