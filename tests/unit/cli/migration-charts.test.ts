@@ -94,6 +94,11 @@ describe("a chart with small volumes under a large quota", () => {
         assert.match(single, /Not carried over:[^]*spread over kubernetes.io.hostname[^]*anti-affinity to other pods/);
     });
 
+    it("lists a RuntimeClass and a scheduler as not carried over, with the setting for them", () => {
+        const text = textOf(sourceOf({ ...values, pod: { runtimeClassName: "gvisor", schedulerName: "stork" } }));
+        assert.match(text, /Not carried over:[^]*the schedulerName \(pod\)[^]*the runtimeClassName \(pod\)/);
+    });
+
     it("keeps an affinity to pods in all namespaces, which the config cannot hold as an empty selector", () => {
         const term = { labelSelector: { matchLabels: { app: "cache" } }, namespaceSelector: {}, topologyKey: "rack" };
         const pod = { affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } };
