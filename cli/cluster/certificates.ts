@@ -1,5 +1,6 @@
 /** The certificates' expiry dates. The pods report the mounted certificates, and the Pulumi program publishes the issued ones. */
 import {
+    attempt,
     CURRENT_CA,
     EXPIRIES,
     INHERITED_LIFETIME,
@@ -23,12 +24,11 @@ const publishedBy = (view: View): Record<string, string> =>
     findObject(view, "ConfigMap", view.cluster.names.certificates)?.data ?? {};
 
 function issued(view: View): Expiry[] {
-    try {
-        const all = Object.entries(JSON.parse(publishedBy(view)[EXPIRIES] ?? "{}") as Record<string, string>);
-        return all.map(([certificate, end]) => ({ certificate: printable(certificate), ends: new Date(end) }));
-    } catch {
-        return [];
-    }
+    const ends = attempt(() => JSON.parse(publishedBy(view)[EXPIRIES] ?? "{}") as Record<string, string>) ?? {};
+    return Object.entries(ends).map(([certificate, end]) => ({
+        certificate: printable(certificate),
+        ends: new Date(end),
+    }));
 }
 
 const soonestFirst = (all: Partial<Expiry>[]): Expiry[] =>
@@ -77,12 +77,8 @@ function timeLeftWhenDue(view: View, { certificate, begins, ends }: Expiry): num
 /** Whether the members present a certificate from cert-manager, according to the last rollout. */
 export function usesCertManager(view: View): boolean {
     const text = findObject(view, "Job", view.cluster.names.rollout)?.metadata?.annotations?.[PUBLISHED_SETTINGS];
-    try {
-        const { tls, tlsMigration } = JSON.parse(text ?? "{}") as Partial<PublishedSettings>;
-        return (tlsMigration?.stage === "prepare" ? tlsMigration.from : tls) === "cert-manager";
-    } catch {
-        return false;
-    }
+    const { tls, tlsMigration } = attempt(() => JSON.parse(text ?? "{}") as Partial<PublishedSettings>) ?? {};
+    return (tlsMigration?.stage === "prepare" ? tlsMigration.from : tls) === "cert-manager";
 }
 
 /** Whether the stack is older than `tlsLifetime`, and has not set it. */

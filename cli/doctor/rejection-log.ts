@@ -1,6 +1,8 @@
 /** Reads etcd's log entries about rejected clients. tests/archive/rejected-clients.test.ts checks them on every version. */
 import { isIP } from "net";
 
+import { attempt } from "../../components/etcd-cluster/for-cli";
+
 /**
  * The errors of a TLS handshake, by cause. "remote error" is an alert from the client. A TCP check leaves no entry, or
  * one with an error that is not listed.
@@ -47,9 +49,5 @@ export function parseRejections(log: string): Rejection[] {
 /** The fields of an entry with `log-format` json or console. Any other line has none. */
 function parseEntry(line: string): Record<string, unknown> {
     const [, ts, msg, fields = line] = /^(\S+)\twarn\t\S+\t([^\t]+)\t(\{.*)$/s.exec(line) ?? [];
-    try {
-        return { ts, msg, ...(JSON.parse(fields) as object) };
-    } catch {
-        return {};
-    }
+    return attempt(() => ({ ts, msg, ...(JSON.parse(fields) as object) })) ?? {};
 }
