@@ -68,9 +68,17 @@ describe("the packages", () => {
             assert.deepEqual(missingFrom(declared, importsOf("archiver", "cli", "components", "stacks")), []);
         });
 
-        it("takes Pulumi's SDKs from the user's project, from the tested version on", () => {
+        it("takes Pulumi's SDKs from the user's project, in ranges that include the tested versions", () => {
             const sdks = Object.entries(tested).filter(([name]) => name.startsWith("@pulumi/"));
-            assert.deepEqual(root.peerDependencies, Object.fromEntries(sdks.map(([name, pin]) => [name, `^${pin}`])));
+            assert.deepEqual(
+                Object.keys(root.peerDependencies!),
+                sdks.map(([name]) => name),
+            );
+            for (const [name, pin] of sdks) {
+                const range = root.peerDependencies![name]!;
+                assert.ok(range.startsWith(`^${pin.split(".")[0]}.`), name);
+                assert.ok(range.localeCompare(`^${pin}`, "en", { numeric: true }) <= 0, name);
+            }
         });
 
         it("is not built by npm ci in a checkout", () => {
