@@ -43,6 +43,20 @@ jobs:
       # The built-in cluster needs root, and with CI=true a skipped tier fails.
       - run: sudo env "PATH=$PATH" CI=true ${{ matrix.command }}
 
+  audit:
+    # The lockfile of components/ is a subset of this one.
+    name: Known vulnerabilities in dependencies
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version-file: .node-version
+      - run: npm audit --omit=dev --audit-level=high
+
   eks-example:
     # The AWS SDKs are too large for npm test.
     name: Type check of examples/eks

@@ -4,7 +4,7 @@
  *
  * Not all supported versions are safe. CVE-2026-73499 lets a user who can read one key watch every later key, and CVE-2026-73500
  * lets unfinished TLS handshakes exhaust memory. MIN_SAFE_PATCH lists the fixes; the 3.4 line ended at 3.4.45 without one. Both
- * tables reflect etcd's changelogs as of 2026-11-27.
+ * tables reflect etcd's changelogs as of 2026-08-20. SECURITY.md lists later fixes, for which no advisory is known.
  */
 
 /** The lowest patch of each minor version that the scripts can run. */
