@@ -6,6 +6,7 @@ import * as fs from "fs";
 import * as path from "path";
 import { pathToFileURL } from "url";
 
+import { packageVersion } from "../../cli/support/version";
 import { npmPackage } from "../codegen/package/npm-package";
 import { cacheDirectory, CHECKOUT } from "../support/paths";
 import { step } from "../support/progress";
@@ -21,7 +22,7 @@ const TSCONFIG = {
     files: ["index.ts"],
 };
 
-/** Returns the directory that holds the projects `tarball` and `git`. No parent directory has a node_modules. */
+/** Returns the directory that holds the projects `tarball` and `git`, and `repository`. No parent directory has a node_modules. */
 export async function userProjects(): Promise<string> {
     const directory = cacheDirectory("user-projects");
     fs.rmSync(directory, { recursive: true, force: true });
@@ -49,18 +50,25 @@ export async function initializedProject(work: string): Promise<string> {
     return directory;
 }
 
-/** Commits the checkout's files to a new repository, so that uncommitted changes are tested too. Returns its URL. */
+/**
+ * Commits the checkout's files to a new repository, so that uncommitted changes are tested too, and tags them as a release.
+ * Returns the tag's URL for npm. A later commit deletes every file, so an install that ignores the tag fails.
+ */
 async function commitCheckout(repository: string): Promise<string> {
     for (const file of sourceFiles(CHECKOUT, ".")) {
         fs.cpSync(path.join(CHECKOUT, file), path.join(repository, file));
     }
-    const settings = ["user.name=test", "user.email=test@example.org", "commit.gpgSign=false"];
+    const settings = ["user.name=test", "user.email=test@example.org", "commit.gpgSign=false", "tag.gpgSign=false"];
     const git = (...args: string[]): Promise<string> =>
         must(["git", ...settings.flatMap((setting) => ["-c", setting]), ...args], { cwd: repository });
     await git("init");
     await git("add", ".");
     await git("commit", "--message", "The checkout");
-    return `git+${pathToFileURL(repository).href}`;
+    const tag = `v${packageVersion()}`;
+    await git("tag", "--annotate", "--message", tag, tag);
+    await git("rm", "-r", "--quiet", ".");
+    await git("commit", "--message", "After the release");
+    return `git+${pathToFileURL(repository).href}#${tag}`;
 }
 
 /** Like `pulumi new typescript`, followed by `npm install SOURCE`. The program is that of examples/typescript. */

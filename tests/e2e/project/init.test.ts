@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
+import { packageVersion } from "../../../cli/support/version";
 import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
 import { CLI_BIN } from "../../../tools/cli/etcd-cluster";
 import { CHECKOUT } from "../../../tools/support/paths";
@@ -53,7 +54,8 @@ function assertSparesApplication({ ok, text, steps }: Outcome): void {
 const SOURCES: Record<string, () => string> = {
     "a tarball that an installed package has written": () =>
         `${installedProject()}/node_modules/.bin/etcd-cluster init .`,
-    "a git URL": () => `${CLI_BIN}/etcd-cluster init . --git file://${process.env.TEST_INITIALIZED}/repository`,
+    "a tag at a git URL": () =>
+        `${CLI_BIN}/etcd-cluster init . --git file://${process.env.TEST_INITIALIZED}/repository#v${packageVersion()}`,
 };
 
 for (const [source, init] of Object.entries(SOURCES)) {
