@@ -1,4 +1,5 @@
-// An empty TypeScript project with the newest Pulumi SDKs installs the package, from the tarball or from a git URL.
+// An empty TypeScript project with the newest Pulumi SDKs installs the package, from the tarball or from a git tag.
+// A YAML project adds the Pulumi package from the same tag.
 import assert from "node:assert/strict";
 import { spawn } from "child_process";
 import { once } from "events";
@@ -11,12 +12,18 @@ import { credentials } from "@grpc/grpc-js";
 import { AnalyzerClient } from "@pulumi/pulumi/proto/analyzer_grpc_pb";
 import type { AnalyzerInfo } from "@pulumi/pulumi/proto/analyzer_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
+import { parse, stringify } from "yaml";
 
+import { packageVersion, readManifest } from "../../../cli/support/version";
 import { policies } from "../../../stacks/policy/policies";
+import { CHECKOUT } from "../../../tools/support/paths";
 import { collect, must } from "../../../tools/support/run";
+import { find } from "../../../tools/toolchain/packages";
 import { secretOf } from "../../support/e2e/application-secret";
 import { kubectl } from "../../support/e2e/kubectl";
 import { createTeam } from "../../support/e2e/team";
+import { serveRepository, type GitServer } from "../../support/git-server";
+import { runbook } from "../../support/runbook";
 import { assertSdkInternalsWork } from "../../support/sdk-internals";
 import { login, put } from "../../support/shell/client";
 import { trust } from "../../support/trust";
@@ -141,6 +148,72 @@ describe("the npm package", function () {
             const config = "Pulumi.test.yaml";
             fs.copyFileSync(path.join(projectOf("git"), config), path.join(projectOf("tarball"), config));
             await pulumi("tarball", "preview", "--expect-no-changes");
+        } finally {
+            await kubectl("delete", "namespace", namespace, "--wait=false");
+        }
+    });
+});
+
+/** `pulumi package add` would download each provider that its home lacks, even one that is on PATH. */
+function linkProviders(home: string): void {
+    for (const provider of ["kubernetes", "random", "tls"]) {
+        const version = readManifest().devDependencies[`@pulumi/${provider}`]!;
+        const directory = `plugins/resource-${provider}-v${version}`;
+        const program = `pulumi-resource-${provider}`;
+        const source = find(program) ?? path.join(process.env.PULUMI_HOME!, directory, program);
+        fs.mkdirSync(path.join(home, directory), { recursive: true });
+        fs.symlinkSync(source, path.join(home, directory, program));
+    }
+}
+
+describe("the Pulumi package", function () {
+    this.timeout(900_000);
+    this.bail(true);
+    let server: GitServer;
+    let options: { cwd: string; env: NodeJS.ProcessEnv };
+
+    before(async () => {
+        const work = fs.mkdtempSync(projectOf("yaml-"));
+        server = await serveRepository(projectOf("repository"), work);
+        const env = {
+            ...process.env,
+            SSL_CERT_FILE: server.caFile,
+            // The npm install from the git tag has put the same locked packages into npm's cache.
+            npm_config_offline: "true",
+            PULUMI_HOME: path.join(work, "home"),
+            PULUMI_BACKEND_URL: `file://${work}`,
+            PULUMI_CONFIG_PASSPHRASE: "test",
+        };
+        linkProviders(env.PULUMI_HOME);
+        options = { cwd: path.join(work, "project"), env };
+        fs.mkdirSync(options.cwd);
+    });
+    after(() => server.close());
+
+    it("is added from a git tag by the manual's command", async () => {
+        const file = path.join(options.cwd, "Pulumi.yaml");
+        const example = parse(fs.readFileSync(path.join(CHECKOUT, "examples/yaml/Pulumi.yaml"), "utf8"));
+        fs.writeFileSync(file, stringify({ ...example, packages: undefined }));
+
+        const [printed] = runbook("YAML, Python, Go and other languages", "docs/component.md");
+        const command = printed!
+            .replace("github.com/OWNER/REPOSITORY", server.source)
+            .replace("X.Y.Z", packageVersion());
+        await must(["sh", "-c", command], options);
+
+        const { packages } = parse(fs.readFileSync(file, "utf8"));
+        assert.equal(packages["etcd-cluster"], `${server.source}/components@v${packageVersion()}`);
+    });
+
+    it("previews a cluster from that tag", async () => {
+        const namespace = "package-add";
+        const env = { ...options.env, KUBECONFIG: await createTeam(namespace) };
+        const pulumi = (...args: string[]): Promise<string> =>
+            must(["pulumi", ...args, "--stack", "test", "--non-interactive"], { ...options, env });
+        try {
+            await pulumi("stack", "init");
+            await pulumi("config", "set", "namespace", namespace);
+            assert.match(await pulumi("preview"), /\+ +kubernetes:apps\/v1:StatefulSet /);
         } finally {
             await kubectl("delete", "namespace", namespace, "--wait=false");
         }
