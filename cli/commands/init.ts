@@ -64,7 +64,7 @@ function gitSource(given: string): string {
         return url;
     }
     throw new UsageError(
-        `--git is ${JSON.stringify(given)}. Use a URL such as https://HOST/OWNER/REPOSITORY.git#COMMIT or file:///PATH.`,
+        `--git is ${JSON.stringify(given)}. Use a URL such as https://HOST/OWNER/REPOSITORY.git#vX.Y.Z or file:///PATH.`,
     );
 }
 
