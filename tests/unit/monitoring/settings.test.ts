@@ -105,6 +105,7 @@ describe("the settings for alerts", () => {
         [{ interval: 30 }, /monitoring.interval is 30.*30s/],
         [{ disabledAlerts: ["EtcdSlowPeer", "NoLeader"] }, /did you mean EtcdSlowPeers\?.*did you mean EtcdNoLeader\?/],
         [{ disabledAlerts: "EtcdNoLeader, Typo" }, /disabledAlerts is .*There is no alert Typo\. See/],
+        [{ disabledAlerts: "etcdslowpeers, Typo" }, /^(?![^]*no alert etcdslowpeers)[^]*There is no alert Typo\./],
         [{ disabledAlerts: [pulumi.output("Typo")] }, /There is no alert Typo\./],
         [{ disabledAlerts: { EtcdNoLeader: true } }, /takes a list of alert names/],
         [{ alertLabels: { severity: "page" } }, /alertLabels.severity is "page". The alerts set this label/],

@@ -172,4 +172,10 @@ describe("commonAnnotations", function () {
         );
         assert.deepEqual(problemsOf({ serviceAnnotations: { "pulumi.com/skipAwait": "true" } }), []);
     });
+
+    it("may have capitals in a prefix, which Kubernetes refuses only in a label", () => {
+        const names = { "Example.org/Owner": "platform" };
+        assert.deepEqual(problemsOf({ commonAnnotations: names }), []);
+        assert.match(problemsOf({ commonLabels: names })[0]!.fix, /lowercase prefix/);
+    });
 });

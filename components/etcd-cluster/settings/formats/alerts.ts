@@ -1,7 +1,7 @@
 /** The names of the alerts, and the settings that refer to them. */
 import { isListOf, isOneOf, isText, isTextMap, NO_VALUE } from "../values/checks";
 import { period } from "../values/durations";
-import { mapOf } from "../values/respell";
+import { mapOf, respelled } from "../values/respell";
 import { closest, didYouMean } from "../values/suggestions";
 
 export const ALERT_NAMES = [
@@ -49,6 +49,7 @@ const LIST_OF_ALERTS = "docs/monitoring.md, 'Alerts'";
 /** Names the unknown alerts of a list, each with the name that the user probably meant. */
 function unknownAlertsFix(value: unknown): string | undefined {
     const sentences = (typeof value === "string" ? value.split(",").map((name) => name.trim()) : [value].flat())
+        .map((name) => respelled(name, { check: isAlertName }))
         .filter((name): name is string => isText(/^[\w -]{1,100}$/)(name) && !isAlertName(name))
         .map((name) => {
             const meant = closest(name, ALERT_NAMES) ?? closest(`Etcd${name}`, ALERT_NAMES);
@@ -97,5 +98,6 @@ function alertLabelFix(name: string, text: string): string | undefined {
 export const ALERT_LABELS = {
     check: isTextMap(alertLabelFix),
     spelling: mapOf(() => ({ check: isOneLine })),
-    allowed: "a map of Prometheus label names to strings",
+    allowed:
+        "a map of Prometheus label names to strings, as in pulumi config set --path monitoring.alertLabels.team platform",
 };

@@ -117,7 +117,7 @@ export function secondsIn(value: unknown): number {
 export const isLabelValue: Check = (value) => value === "" || isText(LABEL_TEXT)(value);
 
 const LABEL_RULE = "up to 63 characters of A-Z a-z 0-9 - _ . and starts and ends with a letter or digit";
-const INVALID_NAME = `The name is invalid. After an optional prefix such as example.org/, a name has ${LABEL_RULE}.`;
+const INVALID_NAME = `The name is invalid. After an optional lowercase prefix such as example.org/, a name has ${LABEL_RULE}.`;
 
 export const isLabels: Check = isTextMap((name, text) => {
     if (!isLabelName(name)) {
@@ -126,7 +126,7 @@ export const isLabels: Check = isTextMap((name, text) => {
     return isLabelValue(text) ? undefined : `A label value has ${LABEL_RULE}.`;
 });
 
-/** A label's name. Annotation names and load balancer classes have the same format. */
+/** A label's name. Load balancer classes have the same format. */
 export function isLabelName(name: unknown): boolean {
     const parts = typeof name === "string" ? name.split("/") : [];
     const last = parts.pop();
@@ -145,7 +145,8 @@ const MAX_ANNOTATION_BYTES = 255 * 1024;
 const CONTROL = /(?![\t\r\n])[\p{Cc}\u202d\u202e]/u;
 
 function annotationFix(name: string, text: string, reserved: RegExp): string | undefined {
-    if (!isLabelName(name)) {
+    // Kubernetes accepts capitals in an annotation's prefix.
+    if (!isLabelName(name.toLowerCase())) {
         return INVALID_NAME;
     }
     const [prefix] = reserved.exec(name) ?? [];
