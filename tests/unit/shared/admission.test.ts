@@ -176,6 +176,6 @@ describe("commonAnnotations", function () {
     it("may have capitals in a prefix, which Kubernetes refuses only in a label", () => {
         const names = { "Example.org/Owner": "platform" };
         assert.deepEqual(problemsOf({ commonAnnotations: names }), []);
-        assert.match(problemsOf({ commonLabels: names })[0]!.fix, /lowercase prefix/);
+        assert.match(problemsOf({ commonLabels: names })[0]!.fix!, /lowercase prefix/);
     });
 });
