@@ -45,6 +45,19 @@ describe("the members' certificate", () => {
         assert.deepEqual(stepWith({}, "True", ISSUED), ["cluster_state_set certificate-settings ", "continues"]);
     });
 
+    it("is awaited until its settings are recorded, or a later unset would not wait", () => {
+        const shell = pod("rollout/rollout").with({ CERTIFICATE_SETTINGS: "RSA-2048" }).clusterState("formed id");
+        shell.run(
+            `kube() { echo 'Ready True Ready "fine"'; }
+            cluster_state_set() { KUBE_ERROR=refused; return 1; }
+            certificate_poll`,
+        );
+        assert.deepEqual(
+            ["status", "certified"].map((name) => shell.file(`state/${name}`)),
+            ["waiting: the certificate is issued, but the cluster state could not be updated: refused", undefined],
+        );
+    });
+
     it("is not awaited after a migration away from cert-manager", () => {
         assert.deepEqual(stepWith({ CERTIFICATES: "" }, "False", ISSUED), ["continues", "continues"]);
     });

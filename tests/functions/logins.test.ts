@@ -34,6 +34,20 @@ describe("the record of the client users", () => {
         ]);
         assert.deepEqual(reconcile("false"), []);
     });
+
+    it("is tried again if either key cannot be written", () => {
+        for (const key of ["logins", "logins-recovered"]) {
+            const { out } = run(
+                "h2 a",
+                ["logins h1 a b", "recovered 0 x"],
+                `clients_find_voter() { :; }
+                etcd_ctl() { :; }
+                cluster_state_set() { KUBE_ERROR=refused; [ "$1" != ${key} ]; }
+                clients_reconcile || echo "$CTL_ERROR"`,
+            );
+            assert.deepEqual(out, ["etcd has them, but the cluster state could not be updated: refused"], key);
+        }
+    });
 });
 
 describe("the warning about logins", () => {

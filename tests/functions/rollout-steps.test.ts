@@ -50,6 +50,14 @@ describe("a rollout step", () => {
         assert.match(waits.statusText!, /^waiting: all members run revision new, but the client users .*: busy$/);
     });
 
+    it("does not finish before it is recorded, because members rely on that record", () => {
+        const { out, statusText } = runStep("cluster_state_set() { KUBE_ERROR=refused; return 1; }");
+        assert.deepEqual(
+            [out, statusText],
+            ["again", "waiting: all members run revision new, but the cluster state could not be updated: refused"],
+        );
+    });
+
     it("turns auth off only if AUTH is off, and only after the last restart", () => {
         const off = runStep("AUTH=off");
         assert.equal(off.out, FINISHED);

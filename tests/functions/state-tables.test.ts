@@ -63,7 +63,7 @@ const withOrdinalAsN = (keys: string[]) => unique(keys.map((key) => key.replace(
 /** The cluster-state keys that a script writes. Some callers of compare_and_set build their JSON in the variable `data`. */
 function keysWrittenBy(script: string): string[] {
     const code = codeOf(script);
-    const single = captures(code, /\bcluster_state_set(?:_if_changed)? "?([a-z][\w$-]*)/g);
+    const single = captures(code, /\bcluster_state_(?:set|set_if_changed|ensure) "?([a-z][\w$-]*)/g);
     const json = code.includes("cluster_state_compare_and_set ") ? linesWith(code, /compare_and_set |\bdata=/) : "";
     const patched = captures(code, /\bcluster_state_patch "\{\\"data\\":(.*)/g).flatMap(jsonKeys);
     return withOrdinalAsN([...single, ...jsonKeys(json), ...patched]);

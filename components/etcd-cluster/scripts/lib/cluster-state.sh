@@ -96,9 +96,14 @@ cluster_state_compare_and_set() {
     cluster_state_patch "{\"metadata\":{\"resourceVersion\":\"$(cluster_state_get version)\"},\"data\":{$1}}"
 }
 
-# cluster_state_set_if_changed KEY VALUE: writes the key only if its value differs.
+# cluster_state_ensure KEY VALUE: writes the key only if its value differs. Fails with KUBE_ERROR.
+cluster_state_ensure() {
+    if [ "$(cluster_state_get "$1")" != "$2" ]; then cluster_state_set "$1" "$2"; fi
+}
+
+# cluster_state_set_if_changed KEY VALUE: like cluster_state_ensure, but ignores a failure. Use it only where the next poll repeats it.
 cluster_state_set_if_changed() {
-    if [ "$(cluster_state_get "$1")" != "$2" ]; then cluster_state_set "$1" "$2" || true; fi
+    cluster_state_ensure "$1" "$2" || true
 }
 
 # cluster_state_is_initialized: whether a pod has written the initial keys; see bootstrap_init_cluster_state.

@@ -33,7 +33,10 @@ certificate_poll() {
         log_status "waiting: Certificate $name is not issued: $why"
         return 0
     done
-    cluster_state_set_if_changed certificate-settings "${CERTIFICATE_SETTINGS:-}"
+    if ! cluster_state_ensure certificate-settings "${CERTIFICATE_SETTINGS:-}"; then
+        log_status "waiting: the certificate is issued, but the cluster state could not be updated: $KUBE_ERROR"
+        return 0
+    fi
     file_write "$STATE_DIR/certified" yes
     log_status "waiting for the kubelet to mount the certificate"
 }

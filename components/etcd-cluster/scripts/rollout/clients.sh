@@ -27,7 +27,9 @@ clients_reconcile() {
     while read -r kind name password; do
         if [ "$kind" = user ]; then clients_ensure "$name" "$password" || return 1; fi
     done <"$list"
-    logins_record
+    if logins_record; then return 0; fi
+    CTL_ERROR="etcd has them, but the cluster state could not be updated: $KUBE_ERROR"
+    return 1
 }
 
 # clients_find_voter: sets VOTER to a member with a quorum. It asks only Ready pods, because DNS caches remember missing names.

@@ -13,10 +13,9 @@ logins_survived_recovery() {
     [ "$(cluster_state_get logins-recovered)" = "$(cluster_state_get recovered)" ]
 }
 
-# logins_record: records that etcd has the desired users.
+# logins_record: records that etcd has the desired users. Fails with KUBE_ERROR.
 logins_record() {
-    cluster_state_set_if_changed logins "$LOGINS"
-    cluster_state_set_if_changed logins-recovered "$(cluster_state_get recovered)"
+    cluster_state_ensure logins "$LOGINS" && cluster_state_ensure logins-recovered "$(cluster_state_get recovered)"
 }
 
 # logins_warning: prints, after a space, the access that the settings revoke but that etcd still grants.

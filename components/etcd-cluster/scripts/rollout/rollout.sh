@@ -205,7 +205,10 @@ finish() {
         log_status "waiting: all members run revision $REVISION, but their volumes could not be updated: $KUBE_ERROR"
         return 1
     fi
-    cluster_state_set_if_changed rolled-out "$MEMBERS_TRIGGER"
+    if ! cluster_state_ensure rolled-out "$MEMBERS_TRIGGER"; then
+        log_status "waiting: all members run revision $REVISION, but the cluster state could not be updated: $KUBE_ERROR"
+        return 1
+    fi
     log_status "all $STS_REPLICAS members run revision $REVISION"
 }
 
