@@ -26,11 +26,12 @@ describe("the record of the client users", () => {
             run(
                 "h2 a",
                 ["logins h1 a b", "recovered 0 x"],
-                `clients_find_voter() { :; }\netcd_ctl() { ${roleList}; }\nclients_reconcile`,
+                `clients_find_voter() { :; }\netcd_ctl() { ${roleList}; }\nclients_reconcile && echo done`,
             ).out;
         assert.deepEqual(reconcile("true"), [
             "cluster_state_set logins h2 a",
             "cluster_state_set logins-recovered 0 x",
+            "done",
         ]);
         assert.deepEqual(reconcile("false"), []);
     });
