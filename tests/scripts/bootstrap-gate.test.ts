@@ -52,7 +52,7 @@ describe("the bootstrap gate", () => {
             const refusal = await cluster.saysUnready(cluster.pod(2), /REFUSED.*data of another cluster/);
             assert.match(refusal.output, /etcd-cluster doctor/);
             await cluster.saysUnready(cluster.pod(0), /ordinal 2 holds data of another cluster/);
-            assert.equal((await cluster.readClusterState())["member-2"], `foreign ${stranger}`);
+            assert.equal((await cluster.readClusterState())["member-2"], `foreign ${stranger} first 0`);
             await cluster.saysUnready(cluster.pod(1), /ordinal 2 holds data of another cluster/);
             await sleep(A_FEW_ROUNDS);
             for (const pod of cluster.pods) {
