@@ -6,6 +6,9 @@ import { Shell } from "../support/shell/functions";
 const fatal = (msg: string, error: string) => JSON.stringify({ level: "fatal", msg, error, stacktrace: "main" });
 const CRC = fatal("discovery failed", "walpb: crc mismatch: expected: eece3ba9 computed: c1871d31");
 const BBOLT = "go.etcd.io/bbolt.(*Tx).page(...)";
+const NOT_JOINED = fatal("discovery failed", "incompatible with current running cluster");
+const TOO_HIGH = JSON.stringify({ level: "warn", msg: "cluster version of remote member is not compatible; too high" });
+const TOO_HIGH_IN_3_4 = "2026-01-01 00:00:00.000000 W | etcdserver: the running cluster version(3.5.0) is higher";
 
 describe("the cause of a crash", () => {
     const causeOf = (log: string, status = 1, code = "") =>
@@ -31,6 +34,10 @@ describe("the cause of a crash", () => {
         ["flag", JSON.stringify({ level: "warn", msg: "failed to verify flags", error: "invalid value" })],
         ["version", fatal("discovery failed", 'cannot create migration plan: version "3.7.0" is not supported')],
         ["version", fatal("invalid downgrade; server version is lower than determined cluster version", "")],
+        ["version", `${TOO_HIGH}\n${NOT_JOINED}`],
+        ["version", `${TOO_HIGH_IN_3_4}\n${NOT_JOINED}`],
+        // Without such a warning, no member has answered.
+        ["unknown", NOT_JOINED],
         ["inconsistent", fatal("discovery failed", "a0 found data inconsistency with peers")],
     ] as const) {
         it(`is ${cause} for ${log.replaceAll(/\s+/g, " ").slice(0, 110)}`, () => {
@@ -45,12 +52,7 @@ describe("the cause of a crash", () => {
         memory: ["mmap: cannot allocate memory"],
         disk: ["write db: disk quota exceeded", "open db: read-only file system", "open db: permission denied"],
         flag: ["conflicting environment variable is shadowed", "unexpected TLS cipher suite", "unrecognized level: x"],
-        version: [
-            "failed to validate schema",
-            "cannot create migration plan",
-            "version 3.7.0 is not supported",
-            "incompatible with current running cluster",
-        ],
+        version: ["failed to validate schema", "cannot create migration plan", "version 3.7.0 is not supported"],
         unknown: [
             "open member/wal: not a directory",
             "open 0.wal: interrupted system call",

@@ -6,14 +6,16 @@ MAX_REPAIRS=3                             # per volume: a disk that keeps corrup
 
 # crash_relay_log: copies etcd's log to the container log, and keeps the first lines that explain a crash: fatal entries in each
 # log format, Go panics, and a bbolt frame in the panicking goroutine. The patterns are anchored, so no key or value can match.
-# An HTTP handler that panics prints a stack too, but etcd survives that.
+# An HTTP handler that panics prints a stack too, but etcd survives that. Only a warning shows that a join failed on the version:
+# etcd also calls the cluster incompatible when no member answers.
 crash_relay_log() {
     awk -v kept="$STATE_DIR/fatal" '
         { print; fflush() }
         /^(panic|fatal error): / { dying = 1 }
         dying && /^goroutine / { stacks++ }
         /^([{]"level":"(fatal|panic)"|[0-9TZ:.+-]+\t(fatal|panic)\t|[0-9 :.-]+ C [|] |panic: |fatal error: )/ ||
-        /^([{]"level":"warn"[^[]*"msg":"|[0-9TZ:.+-]+\twarn\t[^\t]*\t)failed to verify flags/ || (stacks == 1 && /^go.etcd.io\/bbolt/) {
+        /^([{]"level":"warn"[^[]*"msg":"|[0-9TZ:.+-]+\twarn\t[^\t]*\t)(failed to verify flags|cluster version of remote member is not)/ ||
+        /^[0-9 :.-]+ W [|] etcdserver: the running cluster version/ || (stacks == 1 && /^go.etcd.io\/bbolt/) {
             if (lines++ < 4) print substr($0, 1, 600) >kept
         }' >&2
 }
@@ -32,7 +34,8 @@ crash_cause() {
         137:* | *'out of memory'* | *'cannot allocate memory'*) echo memory ;;
         *':cannot write:'* | *'no space left'* | *'quota exceeded'* | *'read-only file system'* | *'input/output error'* | *'permission denied'*) echo disk ;;
         *'verify flags'* | *'environment variable'* | *'cipher suite'* | *'unrecognized level'*) echo flag ;;
-        *downgrade* | *'validate schema'* | *'migration plan'* | *'is not supported'* | *incompatible*) echo version ;;
+        *downgrade* | *'validate schema'* | *'migration plan'* | *'is not supported'*) echo version ;;
+        *'is not compatible'* | *'running cluster version'*) echo version ;;
         *'data inconsistency with peers'*) echo inconsistent ;;
         # A path that ends in wal is not an error of the WAL.
         *'/wal: '* | *'.wal: '* | *'too many open files'*) echo unknown ;;
@@ -81,7 +84,7 @@ crash_repair_count() {
 crash_report() {
     local cause count=0 previous='' earlier
     cause=$(crash_cause "$1")
-    # Two exits are not crashes: a join that lost a race against another join, and a removed member that stops untidily.
+    # Two exits are not crashes: a join that lost a race or its peers, and a removed member that stops untidily.
     if [ "$cause" = unknown ] && { [ ! -d "$DATA_DIR/member/wal" ] || grep -qs 'server is stopping' "$STATE_DIR/fatal"; }; then return 0; fi
     # shellcheck disable=SC2034 # `earlier` only absorbs the oldest cause
     if [ "$2" -lt "$CRASH_RESET_SECONDS" ] && [ -e "$STATE_DIR/crashes" ]; then read -r count previous earlier <"$STATE_DIR/crashes"; fi
