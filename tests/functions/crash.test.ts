@@ -103,6 +103,11 @@ describe("the message about a crash", () => {
         it(`explains the cause ${cause} and the next step`, () => assert.match(message(cause), expected));
     }
 
+    it("quotes only the text of etcd's warning about a version", () => {
+        const warning = JSON.stringify({ level: "warn", msg: "too high", "remote-member-id": "a0" });
+        assert.match(message("version", member().has("state/fatal", warning)), /members \(too high\)\. The data/);
+    });
+
     it("quotes no error if etcd logged none", () => {
         assert.match(message("unknown", member()), /^CRASHED: etcd exited with status 2\. Nothing/);
     });

@@ -50,7 +50,7 @@ crash_cause() {
 # cause, so that Kubernetes counts one event instead of dropping many.
 crash_message() {
     local error text
-    error=$(file_read "$STATE_DIR/fatal" | sed 's/^.*"msg":"//; s/","stacktrace.*//; s/",.*"error":"/: /; s/"}$//; s/\\"/"/g; q' | cut -c 1-160)
+    error=$(file_read "$STATE_DIR/fatal" | sed 's/^.*"msg":"//; s/","stacktrace.*//; s/","remote-member-id.*//; s/",.*"error":"/: /; s/"}$//; s/\\"/"/g; q' | cut -c 1-160)
     if [ -n "$error" ]; then error=" ($error)"; fi
     case $1 in
         memory) text="etcd was killed (exit $2), probably out of memory: the limit is ${MEMORY_LIMIT_MIB:-?}Mi. The data is safe. Raise resources.limits.memory and run pulumi up" ;;
