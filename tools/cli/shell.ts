@@ -26,6 +26,10 @@ export function shell(choice: StackChoice, command: string[]): Promise<number> {
                 find(program, env.PATH),
             );
             say(`- on PATH in this shell: ${programs.join(", ")}. Type \`exit\` to leave.`);
+            // Only the built-in cluster has to be entered, and it has its own network namespace.
+            if (enter.length > 0) {
+                say("- this shell has no outside network: run `npm install` and other downloads in another terminal");
+            }
             if (env.PULUMI_STACK) {
                 say(`- PULUMI_STACK is ${env.PULUMI_STACK} in this shell and overrides \`pulumi stack select\``);
             }

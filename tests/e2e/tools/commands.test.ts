@@ -48,6 +48,13 @@ describe("the commands", () => {
         assert.deepEqual(checkout(), before, "the checkout was changed");
     });
 
+    it("warn that the shell has no outside network", async () => {
+        const opened = runWith({}, "shell");
+        opened.child.stdin!.end("exit\n");
+        const { stdout, stderr } = await opened;
+        assert.match(stdout + stderr, /has no outside network.*npm install/);
+    });
+
     it("take a backup without pulling the rclone image from a registry", async () => {
         const settings = `--plaintext 'backup.schedule=${ON_VOLUME.schedule}' --plaintext backup.volume=${ON_VOLUME.volume}`;
         const claim = `echo '${backupClaim()}' | kubectl apply -f -`;
