@@ -5,7 +5,9 @@
 import assert from "node:assert/strict";
 import * as path from "path";
 
-import { cordoned, describes, loseDisk, nameOf, podOf, renewed, quarantinedOrdinals } from "../pods";
+import type { Finding } from "../../../../cli/doctor/finding";
+import { away, cordoned, describes, loseDisk, nameOf, podOf, renewed, quarantinedOrdinals } from "../pods";
+import { cli, exits } from "../../../support/e2e/cli";
 import { daemons, containerProcesses, frozen, seconds } from "../../../support/e2e/processes";
 import { base64, call, login, readPrefix } from "../../../support/shell/client";
 import { sleep, waitFor } from "../../../support/shell/wait";
@@ -67,16 +69,41 @@ async function paused(world: World, ordinals: number[], work: () => Promise<void
 
 const clusterStateName = ({ stack }: World) => `${stack.name}-formation`;
 
-/** Deletes all pods at once, and asserts that they return without quarantining any data. */
+async function recordFalseRecovery(world: World): Promise<void> {
+    const data = JSON.stringify({ data: { recovered: "2 edited" } });
+    await world.stack.kubectl("patch", "configmap", clusterStateName(world), "--type=merge", "-p", data);
+}
+
+/** The doctor's command for members that are fenced because of a recovery that never happened, if there are any. */
+async function askForCorrection(world: World): Promise<string | undefined> {
+    const findings: Finding[] = JSON.parse((await cli(world.stack, "doctor -o json")).stdout).findings;
+    const advice = findings.map((finding) => finding.advice).join("\n");
+    return /^Only if that recovery never happened, .* run: (.*)$/m.exec(advice)?.[1];
+}
+
+/** Waits until all members serve, and asserts that none has quarantined its data. */
+async function returnedWhole(world: World): Promise<void> {
+    const isOver = async () => {
+        const pods = await world.view.pods();
+        if (pods.length === 3 && pods.every(({ ready }) => ready)) {
+            return true;
+        }
+        // A pod that starts late may hold the recovered cluster, so the others are fenced until a person decides.
+        const correction = await askForCorrection(world);
+        if (correction) {
+            await exits(0, world.stack, correction);
+        }
+        return (await quarantinedOrdinals(world)).length > 0;
+    };
+    await waitFor("all members, or quarantined data", isOver, { limit: 240, interval: 2000 });
+    const quarantined = await quarantinedOrdinals(world);
+    assert.deepEqual(quarantined, [], "data was quarantined based on the cluster-state ConfigMap alone");
+    await world.view.complete(3);
+}
+
 async function restartedWhole(world: World): Promise<void> {
     await world.stack.kubectl("delete", "pod", ...[0, 1, 2].map((ordinal) => nameOf(world, ordinal)));
-    let quarantined: number[] = [];
-    await waitFor(
-        "all members, or quarantined data",
-        async () => (quarantined = await quarantinedOrdinals(world)).length > 0 || (await world.view.complete(3)),
-        { limit: 240, interval: 500 },
-    );
-    assert.deepEqual(quarantined, [], "data was quarantined based on the cluster-state ConfigMap alone");
+    await returnedWhole(world);
 }
 
 export const GENERATIONS: Case[] = [
@@ -156,14 +183,28 @@ export const GENERATIONS: Case[] = [
             "kubectl patch of its key `recovered`, all pods deleted; kubectl delete pvc and pod of one member, and all pods deleted again",
         alone: true,
         run: async (world) => {
-            const data = JSON.stringify({ data: { recovered: "2 edited" } });
-            await world.stack.kubectl("patch", "configmap", clusterStateName(world), "--type=merge", "-p", data);
+            await recordFalseRecovery(world);
             await restartedWhole(world);
             await world.kept();
             await loseDisk(world, 1);
             await renewed(world, [1]);
             await restartedWhole(world);
             await renewed(world, [1]);
+        },
+    },
+    {
+        id: "58b",
+        title: "the cluster-state ConfigMap records a false recovery, and one pod starts too late to refute it",
+        injected:
+            "all pods kept Pending; kubectl patch of the key `recovered`; two pods start, and the third once they are fenced; the doctor's correction",
+        alone: true,
+        run: async (world) => {
+            await away(world, [2], async () => {
+                await away(world, [0, 1], () => recordFalseRecovery(world));
+                await waitFor("fenced members", () => askForCorrection(world), { limit: 240, interval: 2000 });
+            });
+            await returnedWhole(world);
+            await world.kept();
         },
     },
 ];
