@@ -76,8 +76,8 @@ describe("etcd-cluster doctor leads out of", function () {
         async "a failed rollout"() {
             await stack.configure({ version: "3.6.18", image: "etcd.invalid/etcd:none", imagePullPolicy: "Never" });
             const { text } = await stack.up();
-            const errors = text.match(/^ +error: (?!update failed).*/gm) ?? [];
-            assert.match(errors.at(-1) ?? "", /cannot be pulled.*pulumi up again/, text.slice(-6000));
+            // Pulumi prints the diagnostics of different resources in random order.
+            assert.match(text, /^ +error: the Job \S+ failed: .*cannot be pulled.*pulumi up again/m);
             const remove = async ({ id }: Finding) => {
                 for (const key of id === "rollout-failed" || id === "image"
                     ? ["version", "image", "imagePullPolicy"]
