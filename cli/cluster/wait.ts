@@ -1,11 +1,11 @@
 /** Waits for a state of the cluster, and reports what the members are doing meanwhile. */
 import { setTimeout as sleep } from "timers/promises";
 
-import { logOnce } from "../support/output";
+import { log, logOnce } from "../support/output";
 import type { Cluster } from "./cluster";
 import { byState, isHealthy } from "./evidence";
 import type { Code } from "./reason";
-import { readView, memberReason, type Member, type View } from "./view";
+import { clusterTime, readView, memberReason, type Member, type View } from "./view";
 
 const POLL_MS = 2000;
 /** A member may have to receive a database of many gigabytes. */
@@ -40,20 +40,44 @@ export async function awaitView(
 /** Waits until the member has a new pod, and `isDone` holds for it. */
 export function awaitSuccessor(cluster: Cluster, { name, pod }: Member, isDone = isHealthy): Promise<View> {
     const isSuccessor = (each: Member) => each.name === name && each.pod?.metadata?.uid !== pod?.metadata?.uid;
-    return awaitView(cluster, `the new pod ${name}`, ({ members }) => members.filter(isSuccessor).some(isDone));
+    return awaitView(cluster, `the new pod ${name}`, async (view) => {
+        const old = view.members.find((each) => each.name === name && !isSuccessor(each));
+        if (old?.pod && blocksVolumeDeletion(view, old)) {
+            log(`- ${name} has not stopped within its grace period: deleting the pod by force`);
+            await cluster.remove("pods", old.pod, 0);
+        }
+        return view.members.filter(isSuccessor).some(isDone);
+    });
 }
 
 /**
- * Deletes a member's PVC and pod. The StatefulSet recreates both. A pod on a dead node would never finish stopping, but one that is
- * Ready gets its grace period even if it does not answer.
+ * Whether the pod has outlasted its grace period, as on a hung disk or a dead node, while its PVC is being deleted. With a PVC that
+ * stays, a deletion by force could start a second etcd on the same data.
+ */
+function blocksVolumeDeletion(view: View, { pod, claim }: Member): boolean {
+    const graceEnds = pod?.metadata?.deletionTimestamp;
+    const now = clusterTime(view);
+    if (!graceEnds || !claim?.metadata?.deletionTimestamp || now === undefined) {
+        return false;
+    }
+    return now * 1000 > +new Date(graceEnds);
+}
+
+/**
+ * Deletes a member's PVC and pod. The StatefulSet recreates both. A pod on a dead node or a hung disk would never finish
+ * stopping, but one that is Ready gets its grace period even if it does not answer.
  */
 export async function deleteVolume(cluster: Cluster, member: Member): Promise<void> {
-    const { claim, pod, report, isReady } = member;
+    const { claim, pod, report, isReady, hasHungDisk } = member;
     if (claim) {
         await cluster.remove("persistentvolumeclaims", claim);
     }
     if (pod) {
-        const canStop = byState(member, { serving: true, down: report !== undefined, unknown: isReady });
+        const canStop = byState(member, {
+            serving: true,
+            down: report !== undefined,
+            unknown: isReady && !hasHungDisk,
+        });
         await cluster.remove("pods", pod, canStop ? undefined : 0);
     }
 }

@@ -83,6 +83,13 @@ describe("a disk that hangs", function () {
         });
     }
 
+    it("is replaced although its pod was still Ready, and then cannot stop", async function () {
+        // The pod's grace period is three minutes.
+        this.timeout(480_000);
+        const ordinal = ((await view.leader()) + 1) % 3;
+        await hanging([ordinal], () => cliOk(stack, `member replace ${ordinal}`, `${stack.name}\n`));
+    });
+
     it("has lost no acknowledged write", async () => {
         await writer.stop();
         assert.deepEqual(await writer.lost(view.endpoint), []);
