@@ -6,8 +6,9 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { localClusterStatus, startLocalCluster, stopLocalCluster } from "../../../tools/dev-cluster/kubernetes";
-import { groupOf, groupProcesses } from "../../../tools/dev-cluster/kubernetes/cgroups";
+import { groupOf, groupProcesses, joinGroups } from "../../../tools/dev-cluster/kubernetes/cgroups";
 import { daemonsOf } from "../../../tools/dev-cluster/kubernetes/daemons";
+import { ensureSandbox } from "../../../tools/dev-cluster/kubernetes/sandbox";
 import { clusterTools } from "../../../tools/toolchain/cluster";
 import { waitFor } from "../../support/shell/wait";
 
@@ -87,6 +88,18 @@ describe("the local cluster", () => {
             assert.equal(await localClusterStatus({ home }), "absent");
         });
     }
+
+    it("is removed although a process waits for a volume that a test has left frozen", async () => {
+        const sandbox = await ensureSandbox(home, await clusterTools(), []);
+        const script = `
+            mkdir -p volumes/disk && truncate -s 320M volumes/disk.img && mkfs.xfs -q volumes/disk.img &&
+            mount -o loop volumes/disk.img volumes/disk && fsfreeze --freeze volumes/disk && exec touch volumes/disk/file`;
+        const [program, ...args] = joinGroups(home, [...sandbox.inside, "sh", "-c", `cd "$0" && ${script}`, home]);
+        spawn(program!, args, { stdio: "ignore" });
+        await waitFor("the write", () => groupProcesses(home).some((pid) => programOf(pid) === "touch"));
+        await stopLocalCluster({ home });
+        assert.deepEqual(groupProcesses(home), []);
+    });
 
     it("starts although a kubelet exits before its node is Ready", async () => {
         const lines: string[] = [];

@@ -120,6 +120,26 @@ export async function destroySandbox(home: string): Promise<void> {
         removeGroups(home);
         return groupDirectories(home).length === 0;
     };
+    thawVolumes(home);
     await waitUntil("all processes of the local cluster to exit", gone, { limit: 60 });
     fs.rmSync(path.join(home, "sandbox-ready"), { force: true });
+}
+
+/**
+ * A test that is stopped may leave a volume frozen, and a process that writes to it then ignores SIGKILL. The volume's mount may be
+ * gone, so this mounts its loop device again in a namespace of its own. Thawing fails harmlessly for a volume that is not frozen.
+ */
+function thawVolumes(home: string): void {
+    if (!fs.existsSync(home)) {
+        return;
+    }
+    const { stdout } = spawnSync("losetup", ["--list", "--json", "--output", "NAME,BACK-FILE"], { encoding: "utf8" });
+    const { loopdevices = [] } = JSON.parse(stdout || "{}") as { loopdevices?: Record<string, string | null>[] };
+    const volumes = path.join(fs.realpathSync(home), "volumes");
+    const thaw = 'mount "$1" "$2" && fsfreeze --unfreeze "$2"';
+    for (const { name, "back-file": image } of loopdevices) {
+        if (image?.startsWith(`${volumes}/`)) {
+            spawnSync("unshare", ["--mount", "/bin/sh", "-c", thaw, "sh", name!, volumes], { timeout: 20_000 });
+        }
+    }
 }
