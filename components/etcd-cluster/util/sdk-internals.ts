@@ -1,6 +1,6 @@
 /**
- * The only uses of what the Pulumi SDK does not declare. It has no public way to ask whether an Output is unknown, or to create
- * one that is. A test runs this file against the oldest and the newest supported SDK.
+ * The only uses of what the Pulumi SDK does not declare. It has no public way to ask whether an Output is unknown, to create
+ * one that is, or to give one a dependency without waiting for it. A test runs this file against the oldest and the newest supported SDK.
  */
 import * as pulumi from "@pulumi/pulumi";
 import * as state from "@pulumi/pulumi/runtime/state";
@@ -16,6 +16,21 @@ export const isKnown = (output: pulumi.Output<unknown>): Promise<boolean> => int
 
 export const unknownOutput = <T>(): pulumi.Output<T> =>
     pulumi.output((pulumi as unknown as { unknown: unknown }).unknown) as pulumi.Output<T>;
+
+type OutputConstructor = new (
+    resources: pulumi.Resource[],
+    value: Promise<undefined>,
+    isKnown: Promise<boolean>,
+    isSecret: Promise<boolean>,
+    allResources: Promise<pulumi.Resource[]>,
+) => pulumi.Output<undefined>;
+
+/** An Output without a value that resolves before `resource` exists. A resource that uses it is still registered afterwards. */
+export function dependencyOn(resource: pulumi.Resource | Promise<pulumi.Resource>): pulumi.Output<undefined> {
+    const Output = pulumi.Output as unknown as OutputConstructor;
+    const resources = Promise.all([resource]);
+    return new Output([], Promise.resolve(undefined), Promise.resolve(true), Promise.resolve(false), resources);
+}
 
 /**
  * The value that a resource was given for an input: undefined if it was omitted, and an object if it is unknown. The SDK gives

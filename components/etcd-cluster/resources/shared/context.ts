@@ -20,6 +20,8 @@ export type Applied = <T extends pulumi.CustomResource>(resource: T) => pulumi.O
 /**
  * Makes a value depend on the last resource, which is never replaced. A Job or a Secret is deleted before it
  * is replaced, and Pulumi may then delete the resources that use its outputs too.
+ *
+ * The value itself does not wait. Pulumi stores a stack's outputs all at once, so a failed Job would withhold the others too.
  */
 export type AfterAll = (value: pulumi.Input<string>) => pulumi.Output<string>;
 

@@ -5,6 +5,7 @@ import { namesOf } from "../../names";
 import { PERMANENT, type AfterAll, type Context } from "../../resources/shared/context";
 import { protectedDuringJoin } from "../../resources/shared/join-protection";
 import { isUnknownInUpdate } from "../../util/awaiting";
+import { dependencyOn } from "../../util/sdk-internals";
 import type { Extension } from "./extension";
 
 /** Call `finish` after all other resources are registered. The last resource also waits for `pending`. */
@@ -33,8 +34,8 @@ export function trackChildren(
                 const dependsOn = pending.then(() => others);
                 return registerLast(context, { ...opts, dependsOn });
             };
-            const last = pulumi.output(protectedDuringJoin(context.options, register));
-            return (value) => last.apply(({ urn }) => urn).apply(() => pulumi.output(value));
+            const last = dependencyOn(protectedDuringJoin(context.options, register));
+            return (value) => last.apply(() => pulumi.output(value));
         },
     };
 }
