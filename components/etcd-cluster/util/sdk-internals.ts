@@ -1,6 +1,7 @@
 /**
  * The only uses of what the Pulumi SDK does not declare. It has no public way to ask whether an Output is unknown, to create
- * one that is, or to give one a dependency without waiting for it. A test runs this file against the oldest and the newest supported SDK.
+ * one that is, or to give one a dependency without waiting for it.
+ * A test runs this file against the oldest and the newest supported SDK.
  */
 import * as pulumi from "@pulumi/pulumi";
 import * as state from "@pulumi/pulumi/runtime/state";
