@@ -9,18 +9,15 @@ const CORE_SCRIPTS: string[] = ["bootstrap", "loss", "backup-restore"];
 /** Where the journey cannot run, the check on kind takes its place. */
 const needsKind = tiers.journey.unavailable() !== undefined;
 
-/** Nothing takes longer than the journey, so it does not wait for the unit tests. */
+/** Nothing takes longer than the journey, so it waits only for the static checks. */
 const LANES: Lane[] = [
     [tiers.journey],
-    [tiers.unit],
+    [tiers.functions, tiers.unit],
     [tiers.coreScripts(CORE_SCRIPTS), tiers.interruptions, tiers.explore],
 ];
 
 export const PLAN: Plan = {
-    gate: [
-        [tiers.lint, tiers.tarball],
-        [tiers.typecheck, tiers.functions],
-    ],
+    gate: [[tiers.lint], [tiers.typecheck, tiers.tarball]],
     // Other tests beside it would starve the kind node of CPU on a small machine.
     rest: needsKind ? [[...LANES.flat(), check]] : LANES,
     extended: [
