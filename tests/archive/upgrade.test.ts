@@ -8,6 +8,8 @@ describe("an archive", () => {
         [4, false],
         [4, true],
         [5, true],
+        [7, false],
+        [7, true],
     ] as const) {
         it(`of format ${format} is restored and continued ${isEncrypted ? "with" : "without"} encryption`, () =>
             Site.with({}, async (site) => {

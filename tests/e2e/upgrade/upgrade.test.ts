@@ -153,6 +153,26 @@ describe("an upgrade of the program", () => {
             }),
         ));
 
+    it("restores a backup that format 7 took", () =>
+        Bucket.with((bucket) =>
+            EtcdStack.with({ replicas: 1 }, async (stack) => {
+                stack.programIs(await programOf(FORMATS[7]));
+                await bucket.giveKeysTo(stack.namespace);
+                await stack.configureAll({ backup: bucket.backup });
+                await stack.upped();
+                const view = await EtcdView.of(stack);
+                const hash = await seed(view, 2);
+                await backUp(stack, "before-upgrade");
+
+                stack.programIs(undefined);
+                stack.previews = true;
+                await stack.upped();
+                await loseAllVolumes(stack);
+                await restoreLatest(stack);
+                assert.equal(await hashOfData(view), hash);
+            }),
+        ));
+
     it("restores a backup that format 3 took, where each command works or asks for the upgrade", () =>
         Bucket.with((bucket) =>
             EtcdStack.with({ replicas: 1 }, async (stack) => {

@@ -6,7 +6,15 @@ import { CHECKOUT } from "../../../tools/support/paths";
 import { must } from "../../../tools/support/run";
 
 /** The commit of each stored format. */
-export const FORMATS = { 1: "5cd124b", 2: "842e0cb", 3: "c280124", 4: "f8ebbc7", 5: "0a6a1b3", 6: "bb0d8c0" };
+export const FORMATS = {
+    1: "5cd124b",
+    2: "842e0cb",
+    3: "c280124",
+    4: "f8ebbc7",
+    5: "0a6a1b3",
+    6: "bb0d8c0",
+    7: "e3d3caff",
+};
 
 /** The directory with the program of that commit. It uses this checkout's packages, which have the same versions. */
 export async function programOf(commit: string, parent = process.env.TEST_WORK!): Promise<string> {
