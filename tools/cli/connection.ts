@@ -15,7 +15,7 @@ import { openSession } from "./session";
 import { pulumiWithSettings } from "./settings-of-stack";
 import { STACK, stackExists } from "./stack";
 import { contextOf, kubeconfigFor } from "./stack-context";
-import { INSIDE, LOCAL, namesOwnCluster, refuseInsideLocalShell, targetOf, type Choice } from "./target";
+import { INSIDE, LOCAL, refuseInsideLocalShell, targetOf, type Choice } from "./target";
 
 export interface StackChoice extends Choice {
     stack?: string;
@@ -49,7 +49,7 @@ export async function withConnection<T>(choice: StackChoice, work: (connection: 
 
 /** Whether `npm run up` has created a stack on the chosen target. Starts and builds nothing. */
 function findManagedStack(choice: Choice): { exists: boolean; problem?: string } {
-    if (!namesOwnCluster(choice)) {
+    if (choice.context === undefined) {
         // A first `npm run up` that failed may have left a cluster without a stack, and the shell helps to debug that.
         const { directory, isKind } = targetOf(choice);
         const hasCluster = isKind ? hasKindCluster(directory) : fs.existsSync(LOCAL.home);
@@ -59,7 +59,7 @@ function findManagedStack(choice: Choice): { exists: boolean; problem?: string }
     try {
         return { exists: stackExists(targetOf(choice).directory) };
     } catch (error) {
-        // The selected stack may still work: it can have its own kubeconfig, and it needs no current context.
+        // The selected stack may still work: it can have its own kubeconfig.
         return { exists: false, problem: (error as Error).message };
     }
 }
@@ -71,7 +71,6 @@ function noStack(managedProblem: string | undefined, pulumiProblem: string): str
         `  pulumi: ${pulumiProblem}`,
         "For a stack that `pulumi up` created, run `pulumi stack select NAME` or add `-- --stack NAME`.",
         "For a stack that `npm run up -- --context NAME` created, add the same `-- --context NAME`.",
-        "For the kind cluster while KUBECONFIG is exported, add `-- --kind`.",
         "To create a cluster, run `npm run up` or follow the quick start in README.md.",
     ].join("\n");
 }

@@ -9,10 +9,9 @@ import { say } from "../support/progress";
 import { prepareStack } from "./prepare";
 import { openSession, withSession, type Session } from "./session";
 import { STACK } from "./stack";
-import { confirmation, confirmContext, LOCAL, targetOf, type Choice, type Target } from "./target";
+import { confirmation, LOCAL, targetOf, type Choice, type Target } from "./target";
 
 export async function down(choice: Choice): Promise<number> {
-    await confirmContext("down", choice);
     const target = targetOf(choice);
     if (target.isKind) {
         return downKind(target);

@@ -37,13 +37,8 @@ function addClusterCommands(program: Command): void {
         program
             .command(name)
             .description(description)
-            .option("--context <name>", "use your own Kubernetes cluster; setting KUBECONFIG does so too")
-            .addOption(
-                new Option("--kind", "use kind even as root on Linux, or with KUBECONFIG set").conflicts([
-                    "context",
-                    "stack",
-                ]),
-            )
+            .option("--context <name>", "use your own Kubernetes cluster")
+            .addOption(new Option("--kind", "use kind even as root on Linux").conflicts(["context", "stack"]))
             .option("-y, --yes", "do not ask for confirmation");
     const onStack = (name: string, description: string): Command =>
         onCluster(name, description).option(

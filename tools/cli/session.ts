@@ -43,7 +43,7 @@ async function open(target: Target, start: boolean): Promise<Session> {
         const { context, server } = target.own;
         say(`- using your cluster: context ${context}, server ${server}, stack ${STACK} of \`npm run up\``);
         const kubeconfig = kubeconfigFor(target.own, target.directory);
-        return { target, context, stack: await openStack(target.directory, kubeconfig, [], []), enter: [] };
+        return { target, context, stack: await openStack(target, kubeconfig, [], []), enter: [] };
     }
     if (target.isKind) {
         if (start) {
@@ -53,7 +53,7 @@ async function open(target: Target, start: boolean): Promise<Session> {
             target.directory,
             "npm run down -- --kind && npm run up -- --kind",
         );
-        const stack = await openStack(target.directory, kubeconfig, [], [kubectl]);
+        const stack = await openStack(target, kubeconfig, [], [kubectl]);
         return { target, context, stack, enter: [] };
     }
     const cluster = await localCluster(start);
@@ -62,7 +62,7 @@ async function open(target: Target, start: boolean): Promise<Session> {
     return {
         target,
         context: CONTEXT,
-        stack: await openStack(target.directory, kubeconfig, enter, Object.values(tools)),
+        stack: await openStack(target, kubeconfig, enter, Object.values(tools)),
         enter,
     };
 }

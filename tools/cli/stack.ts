@@ -14,6 +14,7 @@ import { cacheDirectory, CHECKOUT } from "../support/paths";
 import { find, pathWith } from "../toolchain/packages";
 import { pulumiEnvironment } from "../toolchain/pulumi";
 import { kubectlOf, type Kubectl } from "./kubectl";
+import type { Target } from "./target";
 
 export const STACK = "dev";
 
@@ -30,9 +31,9 @@ export interface Stack {
     exists(): boolean;
 }
 
-/** Opens the stack in `directory`. Programs run behind the command prefix `enter`, with `programs` on PATH. */
+/** Opens the target's stack. Programs run behind the command prefix `enter`, with `programs` on PATH. */
 export async function openStack(
-    directory: string,
+    { directory, own }: Target,
     kubeconfig: string,
     enter: string[],
     programs: string[],
@@ -42,11 +43,15 @@ export async function openStack(
     if (!fs.existsSync(settings)) {
         fs.copyFileSync(path.join(CHECKOUT, `Pulumi.${STACK}.yaml`), settings);
     }
-    const base = await pulumiEnvironment(path.join(directory, "state"), passphrase(directory));
+    const base = await pulumiEnvironment(path.join(directory, "state"), passphrase(directory), {
+        officialOnly: own !== undefined,
+    });
     const env = {
         ...base,
         PATH: pathWith(programs, base.PATH),
         KUBECONFIG: kubeconfig,
+        // The stand-in Kubernetes provider refuses any other cluster.
+        PULUMI_ETCD_TRIAL_KUBECONFIG: kubeconfig,
         PULUMI_STACK: STACK,
         PULUMI_OPTION_CONFIG_FILE: settings,
         // A separate Pulumi home leaves the user's own selected stack unchanged.

@@ -1,19 +1,17 @@
 /**
- * Chooses the Kubernetes cluster, or target, for the stack that `npm run up` manages. Only --context or an explicit
- * KUBECONFIG selects a user's cluster; a current context alone never does. Each target has its own state, so no stack
- * sees another's objects.
+ * Chooses the Kubernetes cluster, or target, for the stack that `npm run up` manages. Only --context selects a user's
+ * cluster, because many users export KUBECONFIG for other work. Each target has its own state, so no stack sees another's
+ * objects.
  */
 import * as crypto from "crypto";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { ask } from "../../cli/plans/plan";
 import { readKubeconfig, targetOf as findCluster } from "../../stacks/kubeconfig";
 import { hasKindCluster } from "../dev-cluster/kind";
 import { localClusterUnavailable } from "../dev-cluster/kubernetes";
 import { cacheDirectory } from "../support/paths";
-import { say } from "../support/progress";
 
 export interface Choice {
     context?: string;
@@ -43,9 +41,6 @@ export function refuseInsideLocalShell(): void {
     }
 }
 
-export const namesOwnCluster = ({ context, kind }: Choice): boolean =>
-    !kind && (context !== undefined || Boolean(process.env.KUBECONFIG));
-
 /** If only the kind cluster exists, no command needs `--kind` again. */
 function localTarget({ kind }: Choice): Target {
     const directory = cacheDirectory("stacks", "kind");
@@ -57,31 +52,12 @@ export const defaultKubeconfig = () => process.env.KUBECONFIG || path.join(os.ho
 
 export function targetOf(choice: Choice): Target {
     refuseInsideLocalShell();
-    if (!namesOwnCluster(choice)) {
+    if (choice.context === undefined) {
         return localTarget(choice);
     }
     const own = ownCluster(choice.context);
     const key = crypto.createHash("sha256").update(`${own.context}\n${own.server}`).digest("hex").slice(0, 12);
     return { directory: cacheDirectory("stacks", key), own };
-}
-
-/**
- * Many users export KUBECONFIG for other work, and expect a local cluster. So if only that variable chose the target, this
- * offers --kind and asks, unless --yes was given or there is no terminal. Throws if the user declines.
- */
-export async function confirmContext(command: "up" | "down", choice: Choice): Promise<void> {
-    const { own } = targetOf(choice);
-    if (!own || choice.context !== undefined) {
-        return;
-    }
-    say(`- KUBECONFIG is exported. For a cluster on this machine instead, run: npm run ${command} -- --kind`);
-    if (choice.yes || !process.stdin.isTTY) {
-        return;
-    }
-    const action = command === "up" ? "Deploy etcd to" : "Destroy the stack of `npm run up` in";
-    if (!/^y(es)?$/i.test(await ask(`${action} your context ${own.context} (${own.server})? [y/N] `))) {
-        throw new Error("not confirmed, so nothing was done.");
-    }
 }
 
 /** On a user's cluster Pulumi asks for confirmation, unless --yes was given or there is no terminal. */
@@ -90,21 +66,19 @@ export function confirmation({ own }: Target, { yes }: Choice): string[] {
 }
 
 /** Reads the chosen context and its server from the kubeconfig, as kubectl does. */
-function ownCluster(context: string | undefined): { context: string; server: string; kubeconfig: string } {
+function ownCluster(context: string): { context: string; server: string; kubeconfig: string } {
     const kubeconfig = defaultKubeconfig();
     const config = readKubeconfig({ kubeconfig });
-    const hint = context === undefined ? ". For a cluster on this machine, add `-- --kind`." : "";
     if (!config) {
-        throw new Error(`there is no readable kubeconfig at ${kubeconfig}${hint}`);
+        throw new Error(`there is no readable kubeconfig at ${kubeconfig}`);
     }
-    const name = context ?? config["current-context"];
-    const cluster = findCluster({ kubeconfig, context: name });
+    const cluster = findCluster({ kubeconfig, context });
     if (!cluster) {
         const known = config.contexts.map((each) => each.name);
         throw new Error(
-            `${kubeconfig} has no usable context "${name}". Its contexts are: ${known.join(", ") || "none"}${hint}`,
+            `${kubeconfig} has no usable context "${context}". Its contexts are: ${known.join(", ") || "none"}`,
         );
     }
     // The address is part of the name of the stack's directory, which has never included a final slash.
-    return { context: name, server: cluster.server.replace(/\/$/, ""), kubeconfig };
+    return { context, server: cluster.server.replace(/\/$/, ""), kubeconfig };
 }

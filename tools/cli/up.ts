@@ -6,11 +6,10 @@ import { runOn } from "./etcd-cluster";
 import { prepareStack } from "./prepare";
 import { withSession } from "./session";
 import { STACK } from "./stack";
-import { confirmation, confirmContext, type Choice } from "./target";
+import { confirmation, type Choice } from "./target";
 
 export async function up(choice: Choice): Promise<number> {
     const start = Number(process.env.COMMAND_STARTED ?? Date.now());
-    await confirmContext("up", choice);
     return withSession(choice, true, async ({ stack, target, context, enter }) => {
         await prepareStack(stack);
         await stack.read("config", "set", "kubernetes:context", context, "--stack", STACK);

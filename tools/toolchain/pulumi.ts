@@ -19,8 +19,15 @@ const PROVIDERS = ["kubernetes", "random", "tls"];
 /** The name under which a failed provider download is remembered in the cache. */
 const PROVIDER_SITE = "plugins.pulumi";
 
-/** PATH and settings for the CLI. `backend` is the directory for the stacks' state. */
-export async function pulumiEnvironment(backend: string, passphraseFile: string): Promise<NodeJS.ProcessEnv> {
+/**
+ * PATH and settings for the CLI. `backend` is the directory for the stacks' state. With `officialOnly`, it throws instead of
+ * using a stand-in.
+ */
+export async function pulumiEnvironment(
+    backend: string,
+    passphraseFile: string,
+    { officialOnly = false } = {},
+): Promise<NodeJS.ProcessEnv> {
     const { pulumi } = await resolveTools(["pulumi"]);
     const home = cacheDirectory("pulumi-home");
     fs.mkdirSync(home, { recursive: true });
@@ -36,9 +43,14 @@ export async function pulumiEnvironment(backend: string, passphraseFile: string)
         PULUMI_SUPPRESS_NEO_LINK: "true",
     };
     delete base.PULUMI_CONFIG_PASSPHRASE;
-    const programs = await missing(pulumi!, home, base);
+    const programs = await missing(pulumi!, home, base, officialOnly);
     if (programs.length === 0) {
         return base;
+    }
+    if (officialOnly) {
+        throw new Error(
+            `nothing was done: your own cluster needs the official ${programs.join(", ")}. Put each on PATH, or run this again once Pulumi can download it. Without --context, the trial runs on this machine with stand-ins.`,
+        );
     }
     reportOnce(programs);
     return {
@@ -60,7 +72,7 @@ function reportOnce(programs: string[]): void {
 }
 
 /** The official programs that are not on PATH, not next to the CLI, and cannot be downloaded. */
-async function missing(pulumi: string, home: string, env: NodeJS.ProcessEnv): Promise<string[]> {
+async function missing(pulumi: string, home: string, env: NodeJS.ProcessEnv, mustTry: boolean): Promise<string[]> {
     const programs: string[] = [];
     // Inside `npm run shell`, stand-ins are already on PATH. They may be outdated, so ignore them.
     const hasStandIns = (directory: string) => path.dirname(directory) === cacheDirectory("stand-ins");
@@ -71,7 +83,7 @@ async function missing(pulumi: string, home: string, env: NodeJS.ProcessEnv): Pr
         programs.push(host);
     }
     // An official CLI was downloaded, so a failure was probably temporary.
-    const shouldTry = () => !programs.includes(host) || !isKnownUnreachable(PROVIDER_SITE);
+    const shouldTry = () => mustTry || !programs.includes(host) || !isKnownUnreachable(PROVIDER_SITE);
     for (const provider of PROVIDERS) {
         const program = `pulumi-resource-${provider}`;
         const version = sdkVersion(provider);
@@ -97,7 +109,7 @@ function sdkVersion(provider: string): string {
 async function install(pulumi: string, provider: string, version: string, env: NodeJS.ProcessEnv): Promise<boolean> {
     const argv = [pulumi, "plugin", "install", "resource", provider, `v${version}`, "--non-interactive"];
     return withLock(cacheDirectory("pulumi-home.lock"), "the provider download", async () => {
-        // No timeout: a slow download must not end with stand-ins on the user's cluster.
+        // No timeout: a slow download is not a failed one.
         const fetching = () => collect(argv, { env });
         const { status, stderr } = await step(`fetching the official provider ${provider} ${version}`, fetching);
         if (status !== 0) {

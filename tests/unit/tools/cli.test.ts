@@ -96,14 +96,13 @@ describe("a user's own cluster", () => {
         const target = targetOf({ context: own.context });
         process.env.KUBECONFIG = kubeconfigFor(target.own!, path.join(directory, "stack"));
         assert.equal(loadKubeConfig(parseSettings({})).getCurrentCluster()?.server, own.server);
-        assert.deepEqual(targetOf({}).own!.context, own.context);
         assert.equal(fs.readFileSync(kubeconfig, "utf8"), text);
     });
 
-    it("is not inferred from KUBECONFIG inside the local cluster's shell", () => {
+    it("cannot be chosen inside the local cluster's shell", () => {
         process.env.KUBECONFIG = path.join(directory, "local");
         process.env[INSIDE] = "yes";
-        assert.throws(() => targetOf({}), /shell of the local cluster.* `exit` first/);
+        assert.throws(() => targetOf({ context: own.context }), /shell of the local cluster.* `exit` first/);
     });
 
     it("needs confirmation at a terminal, unless --yes is given", () => {

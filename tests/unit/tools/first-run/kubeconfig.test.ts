@@ -1,90 +1,63 @@
-// `npm run up` and `down` with an exported KUBECONFIG. Pulumi is a stub, so nothing connects to the context's server.
+// Which cluster the npm commands use. Pulumi and kind are stubs, so nothing connects to a context's server.
 import assert from "node:assert/strict";
-import * as fs from "fs";
 import * as path from "path";
-import { Readable } from "stream";
 
-import { withConnection } from "../../../../tools/cli/connection";
 import { down } from "../../../../tools/cli/down";
+import { openStack } from "../../../../tools/cli/stack";
+import { targetOf } from "../../../../tools/cli/target";
 import { up } from "../../../../tools/cli/up";
+import { loadKubeConfig, parseSettings } from "../../../../tools/dev-cluster/providers/kubernetes/config";
 import { useMachine } from "../../../support/unit/machine";
 
-const KUBECONFIG = {
-    "current-context": "production",
-    clusters: [{ name: "c", cluster: { server: "https://production.test" } }],
-    users: [{ name: "u", user: {} }],
-    contexts: [{ name: "production", context: { cluster: "c", user: "u" } }],
-};
+const kubeconfigOf = (name: string): string =>
+    JSON.stringify({
+        "current-context": name,
+        clusters: [{ name: "c", cluster: { server: `https://${name}.test` } }],
+        users: [{ name: "u", user: {} }],
+        contexts: [{ name, context: { cluster: "c", user: "u" } }],
+    });
 
-describe("an exported KUBECONFIG", () => {
+describe("with an exported KUBECONFIG", () => {
     const machine = useMachine();
-    const stdin = Object.getOwnPropertyDescriptor(process, "stdin")!;
-
-    function type(text: string, isTTY = true): void {
-        Object.defineProperty(process, "stdin", { value: Object.assign(Readable.from([text]), { isTTY }) });
-    }
-
-    const update = (): string | undefined => machine.calls("pulumi").find((call) => call.startsWith("up "));
+    const changes = (): string[] => machine.calls("pulumi").filter((call) => !/^(version|plugin install)/.test(call));
 
     beforeEach(() => {
-        process.env.KUBECONFIG = machine.write("kubeconfig", JSON.stringify(KUBECONFIG));
-        machine.stub("pulumi", "case $1 in version) echo v3.259.0 ;; stack) echo '{\"deployment\":{}}' ;; esac");
+        process.env.KUBECONFIG = machine.write("kubeconfig", kubeconfigOf("production"));
+        machine.stub(
+            "pulumi",
+            "case $1 in version) echo v3.259.0 ;; stack) echo '{\"deployment\":{}}' ;; plugin) exit 1 ;; esac",
+        );
         machine.stub("pulumi-language-nodejs", "");
     });
 
-    afterEach(() => Object.defineProperty(process, "stdin", stdin));
+    it("the trial stays on this machine", () => {
+        assert.equal(targetOf({}).own, undefined);
+        assert.match(path.basename(targetOf({}).directory), /^(local|kind)$/);
+    });
 
-    for (const [answer, text] of Object.entries({ no: "n\n", Enter: "\n", "Ctrl-D": "" })) {
-        it(`makes up ask about the context and offer --kind, and do nothing after ${answer}`, async () => {
-            type(text);
-            await assert.rejects(up({}), /nothing was done/);
-            assert.match(machine.printed, /npm run up -- --kind\n.*context production.*production\.test.*\[y\/N\] $/);
-            assert.equal(fs.existsSync(path.join(machine.home, "cache")), false);
+    it("--context deploys to that context with the official providers", async () => {
+        ["kubernetes", "random", "tls"].forEach((name) => machine.stub(`pulumi-resource-${name}`, ""));
+        assert.equal(await up({ context: "production" }), 0);
+        assert.ok(changes().includes("config set kubernetes:context production --stack dev"));
+        assert.ok(changes().some((call) => call.startsWith("up ")));
+    });
+
+    for (const [name, command] of Object.entries({ up, down })) {
+        it(`${name} --context is refused if it would need a stand-in`, async () => {
+            ["kubernetes", "random"].forEach((name) => machine.stub(`pulumi-resource-${name}`, ""));
+            await assert.rejects(command({ context: "production" }), /nothing was done.* pulumi-resource-tls\b/);
+            assert.deepEqual(changes(), []);
         });
     }
 
-    it("leads to Pulumi's own preview and question after yes", async () => {
-        type(" Yes\n");
-        assert.equal(await up({}), 0);
-        assert.match(machine.printed, /\[y\/N\]/);
-        assert.doesNotMatch(update()!, /--yes/);
-    });
-
-    for (const [when, choice, isTTY] of [
-        ["with --yes", { yes: true }, true],
-        ["with --context", { context: "production" }, true],
-        ["without a terminal", {}, false],
-    ] as const) {
-        it(`causes no question ${when}`, async () => {
-            type("n\n", isTTY);
-            assert.equal(await up(choice), 0);
-            assert.doesNotMatch(machine.printed, /\[y\/N\]/);
-            assert.ok(update());
-        });
-    }
-
-    it("makes down ask too", async () => {
-        type("\n");
-        await assert.rejects(down({}), /nothing was done/);
-        assert.match(machine.printed, /npm run down -- --kind\n.*context production/);
-        assert.deepEqual(machine.calls("pulumi"), []);
-    });
-
-    it("makes the commands offer --kind if its context has no stack", async () => {
-        type("", false);
-        assert.equal(await down({}), 0);
-        assert.match(machine.printed, /npm run down -- --kind\n[^]*nothing to destroy/);
-        machine.stub("pulumi", "exit 1");
-        await assert.rejects(
-            withConnection({}, async () => undefined),
-            /found no stack[^]*`-- --kind`/,
-        );
-    });
-
-    it("makes up offer --kind if it names no usable context", async () => {
-        machine.write("kubeconfig", JSON.stringify({ ...KUBECONFIG, "current-context": "" }));
-        await assert.rejects(up({}), /no usable context[^]*-- --kind/);
-        process.env.KUBECONFIG = path.join(machine.home, "missing");
-        await assert.rejects(up({}), /no readable kubeconfig[^]*-- --kind/);
+    it("the trial's stand-in refuses another cluster, which a user can select in its shell", async () => {
+        const trial = machine.write("trial/kubeconfig", kubeconfigOf("trial"));
+        const production = process.env.KUBECONFIG!;
+        process.env = (await openStack({ directory: path.dirname(trial) }, trial, [], [])).env;
+        assert.equal(loadKubeConfig(parseSettings({})).getCurrentCluster()?.server, "https://trial.test");
+        const refusal = /only on the trial's cluster, not on https:\/\/production\.test/;
+        assert.throws(() => loadKubeConfig(parseSettings({ kubeconfig: production })), refusal);
+        process.env.KUBECONFIG = production;
+        assert.throws(() => loadKubeConfig(parseSettings({})), refusal);
     });
 });

@@ -1,7 +1,7 @@
 // Provider settings, under the official provider's names. They come from the program, the stack configuration or the
 // environment, as strings (JSON for other types). Unsupported settings are rejected.
 import { KubeConfig } from "@kubernetes/client-node";
-import { readKubeconfig } from "../../../../stacks/kubeconfig";
+import { readKubeconfig, targetOf } from "../../../../stacks/kubeconfig";
 import type { Failure } from "../shared/provider";
 import { type Properties, reveal, Unknown } from "../shared/values";
 
@@ -79,7 +79,19 @@ export function loadKubeConfig(settings: Settings): KubeConfig {
         throw new Error("no kubeconfig is set, and there is none in the home folder");
     }
     select(config, settings);
+    refuseOutsideTrial(config);
     return config;
+}
+
+/** In the shell of `npm run shell`, a user can select a real cluster while this provider is on PATH. */
+function refuseOutsideTrial(config: KubeConfig): void {
+    const kubeconfig = process.env["PULUMI_ETCD_TRIAL_KUBECONFIG"];
+    const server = config.getCurrentCluster()?.server;
+    if (kubeconfig !== undefined && server !== targetOf({ kubeconfig })?.server) {
+        throw new Error(
+            `this stand-in provider works only on the trial's cluster, not on ${server}. Type \`exit\`, and use your own Pulumi CLI.`,
+        );
+    }
 }
 
 function select(config: KubeConfig, settings: Settings): void {
