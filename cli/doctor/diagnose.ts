@@ -18,7 +18,7 @@ import { quorumOnOneNode } from "./placement";
 import { explainQuorum } from "./quorum";
 import { wrongPassword } from "./root-password";
 import { scaledToZero } from "./scaled-to-zero";
-import { abandoned, halfReplaced, pending, unseen } from "./unfinished";
+import { abandoned, halfReplaced, pending, unseen, volumeAtRisk } from "./unfinished";
 
 export async function readWarnings(cluster: Cluster): Promise<CoreV1Event[]> {
     const events = await cluster.list<CoreV1Event>("events", "--field-selector=type=Warning");
@@ -47,6 +47,7 @@ export function faults(view: View, warnings: CoreV1Event[], now: Date): Finding[
     const login = noLogin(view);
     const all: Found[] = [
         ...missingObjects(view),
+        ...view.members.map((member) => volumeAtRisk(view, member)),
         expiredOnMembers(view, now),
         login?.id === "wrong-root-password" && login,
         ...alarms(view),

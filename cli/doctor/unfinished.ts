@@ -1,6 +1,6 @@
 /** Findings about the command itself: what it cannot see, and what an earlier run has left unfinished. */
 import { MAX_REPLICAS } from "../../components/etcd-cluster/for-cli";
-import { cannotSee, isHealthy, isUnseen } from "../cluster/evidence";
+import { byQuorum, cannotSee, isHealthy, isUnseen } from "../cluster/evidence";
 import {
     describeRequest,
     findPendingRequest,
@@ -62,6 +62,29 @@ export function abandoned(view: View): Found {
     );
 }
 
+const DELETED_PVC = "docs/troubleshooting.md, 'A PVC is being deleted'";
+
+/** A PersistentVolume whose claimRef has no UID is never released, and binds to the next PVC of that name. */
+const KEEP_VOLUME = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: "Retain", claimRef: { uid: null } } });
+
+/** Without a quorum, no member can copy the data from a volume that goes with its pod. Most repairs would restart that pod. */
+export function volumeAtRisk(view: View, { name, pod, claim, report }: Member): Found {
+    const volume = claim?.metadata?.deletionTimestamp && claim.spec?.volumeName;
+    const isHeld = pod !== undefined && !pod.metadata?.deletionTimestamp && report?.hasData !== false;
+    if (!volume || !isHeld || byQuorum(view, { serving: true, down: false, unknown: true })) {
+        return undefined;
+    }
+    const keep = view.cluster.kubectlCommand(`patch persistentvolume ${volume} --type=merge -p ${quoted(KEEP_VOLUME)}`);
+    return {
+        id: "volume-at-risk",
+        problem: `The PVC of ${name} is being deleted, and goes when that pod stops.`,
+        data: "There is no quorum, so this volume may have the only copy of the data.",
+        advice: "This keeps the volume for the next pod. It needs the permission to patch PersistentVolumes. To give up the volume instead, only delete the pod.",
+        next: `${keep} && ${view.cluster.kubectlCommand(`delete pod ${name}`)}`,
+        manual: DELETED_PVC,
+    };
+}
+
 export const halfReplaced = (view: View, member: Member): Found =>
     isHealthy(member) &&
     member.claim?.metadata?.deletionTimestamp && {
@@ -69,7 +92,7 @@ export const halfReplaced = (view: View, member: Member): Found =>
         problem: `The PVC of ${member.name} is being deleted, and goes when that pod stops.`,
         data: "The data is safe while the other members have a quorum.",
         next: view.cluster.command(`member replace ${member.ordinal}`),
-        manual: "docs/commands.md, 'Safety'",
+        manual: DELETED_PVC,
         ...withoutSpareQuorum(view),
     };
 

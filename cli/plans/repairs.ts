@@ -78,8 +78,8 @@ function restartInterrupts(view: View, member: Member): boolean {
     }
     if (claim?.metadata?.deletionTimestamp) {
         throw new Refusal(
-            `the PVC of ${name} is being deleted, so a restart would delete its data. A replacement checks that this is safe.`,
-            view.cluster.command(`member replace ${ordinal}`),
+            `the PVC of ${name} is being deleted, so a restart would delete its data.`,
+            view.cluster.command(quorumSurvives(view, member) ? `member replace ${ordinal}` : "doctor"),
         );
     }
     const isOutdated = pod.metadata?.labels?.["controller-revision-hash"] !== view.statefulSet.status?.updateRevision;

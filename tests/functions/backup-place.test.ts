@@ -29,7 +29,7 @@ function runPlace(code: string, facts: Record<string, string> = STARTED) {
         etcd_serving() { :; }
         pods_read() { REVISION=new; echo '1 u new False yes' >"$STATE_DIR/pods"; }
         cause_refresh() { :; }
-        kube() { echo "$*" >&3; }
+        kube() { if [ "$2" != persistentvolumeclaims ]; then echo "$*" >&3; fi; }
         ${code}`);
     return { status, out: out.join(", "), verdict: shell.file("verdict") };
 }
@@ -116,6 +116,15 @@ describe("the restore Job", () => {
         assert.equal(poll("old False"), `delete pod set-1 --wait=false, ${waiting}`);
         assert.equal(poll("old Going"), waiting);
         assert.equal(poll("new False"), "runs");
+    });
+
+    it("does not restart an outdated pod whose PVC is being deleted, because the restore may still fail", () => {
+        const { out } =
+            runPlace(`pods_read() { REVISION=new STS_REPLICAS=3; echo '1 u old False yes' >"$STATE_DIR/pods"; }
+            kube() { if [ "$1" = get ]; then echo datadir-set-1 2026-01-01T00:00:00Z; else echo "$*" >&3; fi; }
+            give_up() { echo "$2"; exit; }
+            member_runs 3>&1`);
+        assert.match(out, /^refused to restart set-1: its PVC is being deleted.* --name set$/);
     });
 
     it("does not restart an outdated pod for a rollback, because the cluster is serving", () => {

@@ -84,7 +84,7 @@ describe("a member whose PVC is being deleted", () => {
             new Shell(["rollout/rollout"]).run(`
                 kube() { printf 'datadir-set-0 <none>\\ndatadir-set-1 2026-01-01T00:00:00Z\\n'; }
                 if disruption_others_stay ${ordinal}; then echo yes; else echo "$KUBE_ERROR"; fi`).out[0]!;
-        assert.match(stays(0), /PVC of set-1 is being deleted.* member replace 1 -n default --name set$/);
+        assert.match(stays(0), /PVC of set-1 is being deleted.* doctor -n default --name set$/);
         assert.equal(stays(1), "yes");
     });
 
@@ -94,7 +94,7 @@ describe("a member whose PVC is being deleted", () => {
             volumes_outdated() { :; }; pods_outdated() { echo 2; }; etcd_read_metrics() { false; }
             lock_take() { echo taken; }
             restart_next`);
-        assert.deepEqual([out, /member replace 1/.test(said)], [[], true]);
+        assert.deepEqual([out, /PVC of set-1 is being deleted/.test(said)], [[], true]);
     });
 });
 

@@ -115,6 +115,51 @@ describe("a rollout step", () => {
         assert.deepEqual(out, "again");
     });
 
+    describe("for a member whose own PVC is being deleted", () => {
+        const ROUTES = {
+            "is healthy": "restart_pick_next() { echo 0; }",
+            "is not Ready": "restart_pick_unready() { echo $1; }; pods_outdated() { echo 0; }",
+            "is healthy during a storage migration": `STORAGE_MIGRATION=1Gi
+                volumes_read() { : >"$STATE_DIR/outdated-pvcs"; }; restart_pick_next() { echo 0; }`,
+        };
+        /** `serving` are the ordinals of the other members that serve. */
+        const stepWith = (
+            route: string,
+            replicas: number,
+            serving: string,
+            pvcs = "echo datadir-set-0 2026-01-01T00:00:00Z",
+        ) =>
+            runStep(`${route}
+                STS_REPLICAS=${replicas}
+                pods_ready() { echo ${serving}; }
+                etcd_serves() { :; }
+                restart_evict() { echo "stops $1" >&2; }
+                kube() { case $1 in get) ${pvcs} ;; delete) echo "stops 0" >&2 ;; esac; }`);
+
+        for (const [state, route] of Object.entries(ROUTES)) {
+            it(`restarts one that ${state} only if a quorum serves without it`, () => {
+                for (const [replicas, serving] of [
+                    [1, ""],
+                    [2, "1"],
+                    [3, "2"],
+                    [4, "1 2"],
+                ] as const) {
+                    const { status, said, verdict } = stepWith(route, replicas, serving);
+                    assert.doesNotMatch(said, /stops/);
+                    assert.equal(status, 1);
+                    assert.match(verdict!, /^refused to restart set-0: its PVC .* doctor -n default --name set/);
+                }
+                assert.match(stepWith(route, 3, "1 2").said, /^stops 0$/m);
+            });
+
+            it(`does not restart one that ${state} while its PVC cannot be read`, () => {
+                const { out, said } = stepWith(route, 1, "", "KUBE_ERROR=refused; return 1");
+                assert.equal(out, "again");
+                assert.doesNotMatch(said, /stops/);
+            });
+        }
+    });
+
     it("restarts no pod while anything is unhealthy", () => {
         const { out, statusText } = runStep(
             "health_problems() { echo 'one; two; '; }\nrestart_pick_next() { echo 2; }",

@@ -11,7 +11,7 @@ import { planReclaim } from "../../../cli/plans/reclaim";
 import { awaitsCleanup, planRecovery, planRestore, resumable } from "../../../cli/plans/recoveries";
 import { planReplacement, planRestart } from "../../../cli/plans/repairs";
 import { createProgram } from "../../../cli/program";
-import { KINDS, LEADERLESS, member, silent, supported } from "../../support/unit/cli-view";
+import { deleting, KINDS, LEADERLESS, member, silent, supported } from "../../support/unit/cli-view";
 
 const NOW = new Date();
 const ago = (minutes: number) => new Date(+NOW - minutes * 60_000);
@@ -293,6 +293,16 @@ describe("a member that stays down", () => {
 });
 
 describe("the doctor", () => {
+    it("first keeps the volume of a member without a quorum whose PVC is being deleted", () => {
+        const down = deleting(member(0, LEADERLESS), "claim");
+        down.claim!.spec = { volumeName: "pv-0" };
+        const { id, next } = first(supported([down]));
+        assert.equal(id, "volume-at-risk");
+        assert.match(next, /^kubectl .* patch persistentvolume pv-0 .* && kubectl .* delete pod db-0$/);
+        assert.notEqual(first(supported([down, member(1), member(2)])).id, id);
+        assert.notEqual(first(supported([deleting(down, "pod")])).id, id);
+    });
+
     it("does not blame a client's certificate for a lost quorum", () => {
         const reading = withFaults(3, ["down, empty", "down, empty", "expiredClient"]);
         assert.match(first(reading).next, /^etcd-cluster recover/);

@@ -27,6 +27,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/job/reason.sh"
 . "$SCRIPTS_DIR/job/cause.sh"
 . "$SCRIPTS_DIR/job/terminal.sh"
+. "$SCRIPTS_DIR/job/disruption.sh"
 . "$SCRIPTS_DIR/backup/lib/facts.sh"
 . "$SCRIPTS_DIR/backup/lib/results.sh"
 . "$SCRIPTS_DIR/backup/lib/step.sh"
@@ -217,7 +218,9 @@ member_runs() {
 
 # delete_member_pod: makes the StatefulSet recreate the pod with the newest revision.
 delete_member_pod() {
-    kube delete pod "$TARGET" --wait=false >/dev/null || log "cannot delete the outdated pod $TARGET: $KUBE_ERROR"
+    if ! disruption_guard_data "$MEMBER" give_up pod || ! kube delete pod "$TARGET" --wait=false >/dev/null; then
+        log "cannot delete the outdated pod $TARGET: $KUBE_ERROR"
+    fi
 }
 
 # volume_is_expanded: whether the member's volume is as large as storageSize, or had three minutes to expand: some drivers expand

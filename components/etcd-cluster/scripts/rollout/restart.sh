@@ -88,9 +88,16 @@ restart_unready_pod() {
     ordinal=$(restart_pick_unready "$@")
     if [ -z "$ordinal" ]; then return 1; fi
     log_status "replacing $SET_NAME-$ordinal, which is outdated and not Ready: $(cause_text_or_hint "$ordinal")"
-    restart_under_lock kube delete pod "$SET_NAME-$ordinal" --wait=false >/dev/null || log "cannot delete the pod: $KUBE_ERROR"
+    restart_stop "$ordinal" kube delete pod "$SET_NAME-$ordinal" --wait=false >/dev/null || log "cannot delete the pod: $KUBE_ERROR"
     # Reset the other pods' timers so that pods are replaced one at a time.
     rm -f "$STATE_DIR"/unready-*
+}
+
+# restart_stop ORDINAL COMMAND...: runs the command that stops this member's pod, under the lock. Aborts if that would lose the data.
+restart_stop() {
+    disruption_guard_data "$1" abort_with || return 1
+    shift
+    restart_under_lock "$@"
 }
 
 # restart_under_lock COMMAND...: lock_run, with TERM postponed until the lock is released. The `pulumi up` after an interrupted one

@@ -169,7 +169,7 @@ restart_next() {
     fi
     # disruption_others_stay runs outside the lock, because the repair of a deleted PVC needs the lock. A storage migration restarts the
     # member with the deleted PVC first.
-    if { [ -n "$STORAGE_MIGRATION" ] || disruption_others_stay "$ordinal"; } && restart_under_lock restart_member "$ordinal"; then
+    if { [ -n "$STORAGE_MIGRATION" ] || disruption_others_stay "$ordinal"; } && restart_stop "$ordinal" restart_member "$ordinal"; then
         log_status "restarting $SET_NAME-$ordinal${outdated:+ with a new volume}"
     else
         log_status "waiting to restart $SET_NAME-$ordinal: $KUBE_ERROR"

@@ -94,7 +94,7 @@ volumes_replace_unready() {
     others=$(pods_ready "$ordinal")
     # shellcheck disable=SC2086 # one word per ordinal
     if [ "$STS_REPLICAS" -lt 3 ] || [ "$(etcd_serving $others | wc -l)" -lt $((STS_REPLICAS - 1)) ]; then return 1; fi
-    if restart_under_lock volumes_replace "$ordinal"; then
+    if restart_stop "$ordinal" volumes_replace "$ordinal"; then
         log_status "replacing the volume of $SET_NAME-$ordinal, which is not Ready"
     else
         log_status "waiting to replace the volume of $SET_NAME-$ordinal: $KUBE_ERROR"
