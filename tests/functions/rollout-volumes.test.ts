@@ -53,7 +53,7 @@ function step(world: World) {
         kube() {
             case $* in
                 ${broken}) KUBE_ERROR='${error}'; return 1 ;;
-                'get persistentvolumeclaims '*) echo "$*" >"$STATE_DIR/asked"; cat "$STATE_DIR/../pvcs" ;;
+                'get persistentvolumeclaims '*) echo "$*" >>"$STATE_DIR/asked"; cat "$STATE_DIR/../pvcs" ;;
                 'get persistentvolume foreign '*) printf other/datadir-set-0 ;;
                 'get persistentvolume '*claimRef*) printf default/datadir-set-0 ;;
                 'get persistentvolume '*) printf '${policy}' ;;

@@ -14,6 +14,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/cluster-state.sh"
 . "$SCRIPTS_DIR/lib/request.sh"
 . "$SCRIPTS_DIR/lib/etcd.sh"
+. "$SCRIPTS_DIR/lib/membership.sh"
 . "$SCRIPTS_DIR/lib/pvc.sh"
 . "$SCRIPTS_DIR/lib/snapshot.sh"
 . "$SCRIPTS_DIR/lib/kept.sh"
