@@ -15,7 +15,7 @@ import {
     withHooks,
     type ProviderSettings,
 } from "../components/etcd-cluster/for-stacks";
-import { targetOf, type Target } from "./kubeconfig";
+import { targetOf, type Target } from "../components/etcd-cluster/for-cli";
 import { PIN_TYPE, type ConfigLayout } from "./records";
 
 /** The pin's inputs in the stack's state. `ambient` means that the stack named no context and used the current one. */

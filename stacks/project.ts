@@ -3,8 +3,7 @@ import * as fs from "fs";
 import * as path from "path";
 import { isDeepStrictEqual } from "util";
 
-import { attempt } from "../components/etcd-cluster/for-cli";
-import { parseYaml } from "./yaml";
+import { attempt, parseYaml } from "../components/etcd-cluster/for-cli";
 
 interface ProjectFile {
     name?: string;

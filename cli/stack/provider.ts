@@ -2,8 +2,13 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { expandHome, isInline, type ProviderSettings } from "../../components/etcd-cluster/for-cli";
-import { targetOf, type Target } from "../../stacks/kubeconfig";
+import {
+    expandHome,
+    isInline,
+    targetOf,
+    type ProviderSettings,
+    type Target,
+} from "../../components/etcd-cluster/for-cli";
 import type { Selection } from "../cluster/cluster";
 import { Refusal } from "../support/errors";
 import { quoted } from "../support/output";

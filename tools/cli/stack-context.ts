@@ -8,7 +8,7 @@ import * as path from "path";
 
 import type { ProviderSettings } from "../../components/etcd-cluster/update/api/provider-settings";
 import { isInline } from "../../components/etcd-cluster/util/kubeconfig";
-import { readKubeconfig, targetOf } from "../../stacks/kubeconfig";
+import { readKubeconfig, targetOf } from "../../components/etcd-cluster/util/kubernetes-target";
 import { CHECKOUT } from "../support/paths";
 import type { SelectedStack } from "./selected-stack";
 import { defaultKubeconfig } from "./target";

@@ -8,7 +8,7 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { readKubeconfig, targetOf as findCluster } from "../../stacks/kubeconfig";
+import { readKubeconfig, targetOf as findCluster } from "../../components/etcd-cluster/util/kubernetes-target";
 import { hasKindCluster } from "../dev-cluster/kind";
 import { localClusterUnavailable } from "../dev-cluster/kubernetes";
 import { cacheDirectory } from "../support/paths";

@@ -26,8 +26,9 @@ const SOURCES = path.join(CHECKOUT, "tools/dev-cluster/providers");
 const OTHER_INPUTS = [
     "package-lock.json",
     "tsconfig.json",
-    "stacks/kubeconfig.ts",
-    "stacks/yaml.ts",
+    "components/etcd-cluster/util/kubernetes-target.ts",
+    "components/etcd-cluster/util/kubeconfig.ts",
+    "components/etcd-cluster/util/yaml.ts",
     "tools/toolchain/stand-ins.ts",
 ];
 

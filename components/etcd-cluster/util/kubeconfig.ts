@@ -1,6 +1,14 @@
 /** How the Kubernetes provider reads its setting `kubeconfig`. */
 import * as os from "os";
 
+/** The provider's settings that select a cluster. The environment supplies the rest. */
+export interface ProviderSettings {
+    context?: string;
+    /** A path, or the contents of a kubeconfig. */
+    kubeconfig?: string;
+    cluster?: string;
+}
+
 /** Whether the setting holds the contents of a kubeconfig, and not a path. */
 export const isInline = (kubeconfig: string): boolean => /[\n{]/.test(kubeconfig);
 

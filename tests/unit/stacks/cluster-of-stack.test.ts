@@ -14,7 +14,7 @@ import {
     unnamedContextError,
     unnamedContextWarning,
 } from "../../../stacks/cluster-of-stack";
-import { targetOf } from "../../../stacks/kubeconfig";
+import { targetOf } from "../../../components/etcd-cluster/util/kubernetes-target";
 import { mockEngine, settled } from "../../support/unit/mocks";
 
 let directory: string;

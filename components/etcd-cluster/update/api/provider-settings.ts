@@ -1,16 +1,10 @@
 /** Finds out which Kubernetes cluster a provider talks to. */
 import * as pulumi from "@pulumi/pulumi";
 
-import { expandHome } from "../../util/kubeconfig";
+import { expandHome, type ProviderSettings } from "../../util/kubeconfig";
 import { rawInput } from "../../util/sdk-internals";
 
-/** The provider's settings that select a cluster. The environment supplies the rest. */
-export interface ProviderSettings {
-    context?: string;
-    /** A path, or the contents of a kubeconfig. */
-    kubeconfig?: string;
-    cluster?: string;
-}
+export type { ProviderSettings };
 
 const KEYS = ["context", "kubeconfig", "cluster", "namespace", "renderYamlToDirectory"] as const;
 type Values = Partial<Record<(typeof KEYS)[number], string>>;

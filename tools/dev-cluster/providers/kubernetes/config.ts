@@ -1,7 +1,7 @@
 // Provider settings, under the official provider's names. They come from the program, the stack configuration or the
 // environment, as strings (JSON for other types). Unsupported settings are rejected.
 import { KubeConfig } from "@kubernetes/client-node";
-import { readKubeconfig, targetOf } from "../../../../stacks/kubeconfig";
+import { readKubeconfig, targetOf } from "../../../../components/etcd-cluster/util/kubernetes-target";
 import type { Failure } from "../shared/provider";
 import { type Properties, reveal, Unknown } from "../shared/values";
 

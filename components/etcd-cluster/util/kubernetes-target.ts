@@ -9,7 +9,8 @@ import * as path from "path";
 import { createHash, X509Certificate } from "crypto";
 import { isIPv6 } from "net";
 
-import { attempt, isInline, type ProviderSettings } from "../components/etcd-cluster/for-cli";
+import { attempt } from "./attempt";
+import { isInline, type ProviderSettings } from "./kubeconfig";
 import { parseYaml } from "./yaml";
 
 export interface Target {
