@@ -330,7 +330,7 @@ config:
     default: []
     description: |-
       CIDR ranges that may connect to the load balancers. Requires LoadBalancer.
-      If not set: any address.
+      If not set: none.
       A change is applied in place.
       Example:
         pulumi config set --path 'loadBalancerSourceRanges[0]' 192.0.2.0/24
@@ -347,7 +347,7 @@ config:
       One Service per member.
       A change is applied in place.
       Example:
-        pulumi config set --path memberServices.type LoadBalancer
+        pulumi config set --path memberServices.type NodePort
         pulumi config set --path memberServices.host etcd-%d.example.org
   stableAddresses:
     default: false

@@ -177,7 +177,7 @@ const resourcesSet: ResourceValidationPolicy = {
 
 const loadBalancerRestricted: ResourceValidationPolicy = {
     name: "load-balancer-inside",
-    description: "A load balancer is limited to source ranges, or is internal by its class or annotations.",
+    description: "A load balancer is limited to source ranges, or has its cloud's annotation for an internal one.",
     validateResource: ({ type, props }, reportViolation) => {
         const { metadata, spec } = props as LoadBalancerService;
         if (type !== "kubernetes:core/v1:Service" || spec?.type !== "LoadBalancer") {
@@ -189,7 +189,9 @@ const loadBalancerRestricted: ResourceValidationPolicy = {
             annotations: metadata?.annotations ?? {},
         };
         if (!isRestricted(balancer)) {
-            reportViolation("the load balancer accepts connections from any address; set loadBalancerSourceRanges");
+            reportViolation(
+                "the load balancer accepts connections from the internet; set narrow loadBalancerSourceRanges, or make it internal",
+            );
         }
     },
 };

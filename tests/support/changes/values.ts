@@ -13,6 +13,8 @@ export interface Values {
 
 const of = (...values: unknown[]): Values => ({ values });
 
+const INTERNAL = { "networking.gke.io/load-balancer-type": "Internal" };
+
 const RESOURCES = of({ limits: { cpu: "2" } }, { requests: { cpu: "3" } });
 
 const pool = { matchExpressions: [{ key: "pool", operator: "Exists" }] };
@@ -56,8 +58,12 @@ const SPECIAL: Partial<Record<Key, Values>> = {
         ],
         needs: ALL_WORKLOADS,
     },
-    clientServiceType: of("LoadBalancer", "NodePort", "LoadBalancer"),
-    memberServices: of({ type: "LoadBalancer", annotations: { a: "%d" } }, { type: "NodePort" }, { type: "ClusterIP" }),
+    clientServiceType: { ...of("LoadBalancer", "NodePort", "LoadBalancer"), needs: { serviceAnnotations: INTERNAL } },
+    memberServices: of(
+        { type: "LoadBalancer", annotations: { ...INTERNAL, a: "%d" } },
+        { type: "NodePort" },
+        { type: "ClusterIP" },
+    ),
     recoverSnapshot: { ...of("backup:latest", "archive:latest"), needs: { recoverFrom: 0, backup } },
     confirmRollback: {
         ...of(`${BACKUP_NAME}@cdf818194e3a8c32`, `${BACKUP_NAME}@0df818194e3a8c32`),

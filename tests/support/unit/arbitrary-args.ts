@@ -112,6 +112,10 @@ function withRequirements(args: PlainArgs): PlainArgs {
         ...((args.loadBalancerClass !== undefined || args.loadBalancerSourceRanges !== undefined) && {
             clientServiceType: "LoadBalancer",
         }),
+        ...((args.loadBalancerClass !== undefined ||
+            args.clientServiceType === "LoadBalancer" ||
+            args.memberServices?.type === "LoadBalancer" ||
+            args.loadBalancerSourceRanges?.length === 0) && { loadBalancerSourceRanges: ["10.0.0.0/8"] }),
         ...(args.etcdFlags !== undefined && {
             version: undefined,
             image: undefined,

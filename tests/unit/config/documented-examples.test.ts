@@ -57,7 +57,10 @@ function inContext(example: Example): Example {
         ...(tls === "secret" && { tlsSecret: "certificates" }),
         ...(enableV2 !== undefined && { version: "3.5.35" }),
         ...(apiServerCidrs !== undefined && { egress: "restricted" }),
-        ...(loadBalancerClass !== undefined && { clientServiceType: "LoadBalancer" }),
+        ...(loadBalancerClass !== undefined && {
+            clientServiceType: "LoadBalancer",
+            loadBalancerSourceRanges: ["10.0.0.0/8"],
+        }),
         ...(example.quotaBackendBytes !== undefined && { storageSize: "5Gi" }),
         ...example,
         ...(backup !== undefined && !Object.hasOwn(backup!, "schedule") && { backup: { ...store, ...backup } }),

@@ -21,8 +21,6 @@ describe("warnings", () => {
             { storageSize: "17Gi", quotaBackendBytes: "8Gi" },
             { clientServiceType: "NodePort", nodePort: 30000, externalHost: "node.example" },
             { clientServiceType: "LoadBalancer", tls: "off", loadBalancerSourceRanges: ["10.0.0.0/8"] },
-            { clientServiceType: "LoadBalancer", tls: "off", loadBalancerClass: "inside" },
-            { clientServiceType: "LoadBalancer", tls: "off", serviceAnnotations: { "a.io/scheme": "internal" } },
             { podSecurity: "platform", pod: { securityContext: { runAsUser: 7 } } },
             { clientServiceType: "NodePort", tls: "off" },
             { clientServiceType: "NodePort", tlsExtraNames: ["node.example"] },
@@ -108,23 +106,24 @@ describe("warnings", () => {
     it("are given if the certificate does not cover the external address", () => {
         for (const tls of ["generated", "cert-manager"] as const) {
             for (const clientServiceType of ["NodePort", "LoadBalancer"] as const) {
-                const warnings = warningsOf({ tls, clientServiceType });
+                const warnings = warningsOf({
+                    tls,
+                    clientServiceType,
+                    ...(clientServiceType === "LoadBalancer" && { loadBalancerSourceRanges: ["10.0.0.0/8"] }),
+                });
                 assert.match(warnings.join(), new RegExp(`^clientServiceType is ${clientServiceType} `));
             }
         }
     });
 
-    it("are given for member Services that are public or that the certificate does not cover", () => {
+    it("are given for member Services that the certificate does not cover", () => {
         const host = "etcd-%d.example";
         const warned = (memberServices: EtcdMemberServices, more: EtcdClusterArgs = {}) =>
             warningsOf({ memberServices, ...more }).map((text) => text.split(/[:,]/)[0]);
         assert.deepEqual(warned({ type: "NodePort" }), ["memberServices.type is NodePort without memberServices.host"]);
         assert.deepEqual(warned({ type: "NodePort" }, { externalHost: "n.example" }), []);
-        const open = { type: "LoadBalancer", host } as const;
-        assert.deepEqual(warned(open), ["memberServices.type is LoadBalancer"]);
         const narrow = { loadBalancerSourceRanges: ["10.0.0.0/8"] };
-        assert.deepEqual(warned(open, narrow), []);
-        assert.deepEqual(warned({ ...open, annotations: { "a.io/internal": "true" } }), []);
+        assert.deepEqual(warned({ type: "LoadBalancer", host }, narrow), []);
         // externalHost is the address of a different load balancer.
         assert.deepEqual(warned({ type: "LoadBalancer" }, { ...narrow, externalHost: "lb.example" }), [
             "memberServices.type is LoadBalancer without memberServices.host",
@@ -142,19 +141,6 @@ describe("warnings", () => {
         }
         for (const more of [{ tlsIssuer: "ClusterIssuer/a" }, { namespace: "shop" }, { tlsClientAuth: false }]) {
             assert.deepEqual(warned(more), []);
-        }
-    });
-
-    it("are given for a load balancer that accepts connections from any address", () => {
-        const publicVariants: EtcdClusterArgs[] = [
-            {},
-            { loadBalancerSourceRanges: ["0.0.0.0/0"] },
-            { serviceAnnotations: { "a.io/internal": "false" } },
-            { serviceAnnotations: { "a.io/scheme": "internet-facing" } },
-        ];
-        for (const more of publicVariants) {
-            const warnings = warningsOf({ clientServiceType: "LoadBalancer", externalHost: "a.example", ...more });
-            assert.match(warnings.join(), /^clientServiceType is LoadBalancer, without loadBalancerSourceRanges/);
         }
     });
 

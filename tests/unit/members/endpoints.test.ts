@@ -8,6 +8,8 @@ import { valueOf, type Answers } from "../../support/unit/mocks";
 
 const SERVICE = "kubernetes:core/v1:Service";
 
+const RANGES = { loadBalancerSourceRanges: ["10.0.0.0/8"] };
+
 describe("the endpoint outputs", () => {
     it("include the URLs inside the Kubernetes cluster", async () => {
         const [cluster] = await registerCluster({
@@ -45,17 +47,17 @@ describe("the endpoint outputs", () => {
         ],
         [
             "the load balancer's host name",
-            { clientServiceType: "LoadBalancer" },
+            { clientServiceType: "LoadBalancer", ...RANGES },
             withLoadBalancer({ hostname: "lb" }),
             "https://lb:2379",
         ],
         [
             "the load balancer's IP address",
-            { clientServiceType: "LoadBalancer" },
+            { clientServiceType: "LoadBalancer", ...RANGES },
             withLoadBalancer({ ip: "192.0.2.1" }),
             "https://192.0.2.1:2379",
         ],
-        ["nothing before a load balancer exists", { clientServiceType: "LoadBalancer" }, {}, undefined],
+        ["nothing before a load balancer exists", { clientServiceType: "LoadBalancer", ...RANGES }, {}, undefined],
     ];
     for (const [what, args, answers, expected] of externalCases) {
         it(`give external clients ${what}`, async () => {
@@ -78,10 +80,14 @@ describe("the endpoint outputs", () => {
             names.map((name) => `${name}:31000`),
         );
         const balancer = { [SERVICE]: { status: { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } } } };
-        const urls = await urlsOf({ memberServices: { type: "LoadBalancer" }, externalHost: "10.1.2.3" }, balancer);
+        const urls = await urlsOf(
+            { memberServices: { type: "LoadBalancer" }, ...RANGES, externalHost: "10.1.2.3" },
+            balancer,
+        );
         assert.deepEqual(urls, Array(3).fill("https://192.0.2.1:2379"));
         const [, registered] = await registerCluster({
             memberServices: { type: "LoadBalancer", host },
+            ...RANGES,
             externalHost: "10.1.2.3",
         });
         const { dnsNames, ipAddresses } = registered.find(({ type }) => type.endsWith("CertRequest"))!.inputs as any;

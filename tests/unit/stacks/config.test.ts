@@ -110,7 +110,7 @@ describe("configuration", () => {
             resources: '{"requests":{"cpu":4}}',
             storageSelector: '{"fast":true,"tier":1}',
             tolerations: '[{"key":"dedicated","value":true}]',
-            memberServices: '{"type":"LoadBalancer","annotations":{"example.org/internal":true}}',
+            memberServices: '{"type":"ClusterIP","annotations":{"example.org/internal":true}}',
         });
         assert.deepEqual(
             { ...args },
@@ -118,7 +118,7 @@ describe("configuration", () => {
                 resources: { requests: { cpu: "4" } },
                 storageSelector: { fast: "true", tier: "1" },
                 tolerations: [{ key: "dedicated", value: "true" }],
-                memberServices: { type: "LoadBalancer", annotations: { "example.org/internal": "true" } },
+                memberServices: { type: "ClusterIP", annotations: { "example.org/internal": "true" } },
             },
         );
         assert.deepEqual(problemsOf(args), []);

@@ -223,6 +223,9 @@ describe("the policy pack", () => {
         for (const each of [
             loadBalancer({}),
             loadBalancer({ loadBalancerSourceRanges: ["0.0.0.0/0"] }),
+            loadBalancer({ loadBalancerSourceRanges: ["10.0.0.0/8", "0.0.0.0/0"] }),
+            loadBalancer({ loadBalancerClass: "inside" }),
+            loadBalancer({}, { "external-dns.alpha.kubernetes.io/hostname": "etcd.internal.example" }),
             loadBalancer({}, { "service.beta.kubernetes.io/aws-load-balancer-scheme": "internet-facing" }),
         ]) {
             assert.match(violations([each]).join(), found);
@@ -230,8 +233,10 @@ describe("the policy pack", () => {
         for (const each of [
             loadBalancer({ type: "ClusterIP" }),
             loadBalancer({ loadBalancerSourceRanges: ["10.0.0.0/8"] }),
-            loadBalancer({ loadBalancerClass: "inside" }),
-            loadBalancer({}, { "service.beta.kubernetes.io/aws-load-balancer-scheme": "internal" }),
+            loadBalancer(
+                { loadBalancerClass: "eks.amazonaws.com/nlb" },
+                { "service.beta.kubernetes.io/aws-load-balancer-scheme": "internal" },
+            ),
         ]) {
             assert.deepEqual(violations([each]), []);
         }

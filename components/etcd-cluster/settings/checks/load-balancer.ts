@@ -1,4 +1,4 @@
-/** Detects public load balancers, for preview warnings and the policy pack. */
+/** Detects public load balancers, for the preview and the policy pack. */
 
 export interface LoadBalancer {
     ranges: readonly string[];
@@ -6,10 +6,31 @@ export interface LoadBalancer {
     annotations: Record<string, string>;
 }
 
-/** Clouds mark an internal load balancer with one of these words in an annotation's name or value. */
-const isInternal = ([name, value]: [string, string]) =>
-    /internal|private/i.test(`${name} ${value}`) && !/^(false|internet-facing)$/i.test(value);
+const AWS = "service.beta.kubernetes.io/aws-load-balancer";
+/** The classes of the AWS Load Balancer Controller and of EKS Auto Mode. */
+const AWS_CLASSES = ["service.k8s.aws/nlb", "eks.amazonaws.com/nlb"];
+
+/** The annotations that the clouds' default controllers obey. Those controllers ignore a Service that has a class. */
+const INTERNAL_ANNOTATIONS: Record<string, string> = {
+    [`${AWS}-internal`]: "true",
+    "service.beta.kubernetes.io/azure-load-balancer-internal": "true",
+    "networking.gke.io/load-balancer-type": "Internal",
+};
+
+/** The largest private range is fc00::/7. A range with a shorter prefix is a large part of the internet. */
+const SHORTEST_PREFIX = 7;
+
+function isInternal({ class: name, annotations }: LoadBalancer): boolean {
+    const scheme = annotations[`${AWS}-scheme`];
+    if (name !== undefined) {
+        return AWS_CLASSES.includes(name) && scheme === "internal";
+    }
+    const isAnnotated = Object.entries(INTERNAL_ANNOTATIONS).some(([key, value]) => annotations[key] === value);
+    return isAnnotated && scheme !== "internet-facing";
+}
+
+const isNarrow = (range: string): boolean => Number(range.split("/")[1]) >= SHORTEST_PREFIX;
 
 /** Whether access is restricted. On most clouds a load balancer is public by default. */
-export const isRestricted = ({ ranges, class: name, annotations }: LoadBalancer): boolean =>
-    ranges.some((range) => !range.endsWith("/0")) || name !== undefined || Object.entries(annotations).some(isInternal);
+export const isRestricted = (balancer: LoadBalancer): boolean =>
+    isInternal(balancer) || (balancer.ranges.length > 0 && balancer.ranges.every(isNarrow));

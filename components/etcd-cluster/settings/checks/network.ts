@@ -6,10 +6,13 @@ import { isRestricted } from "./load-balancer";
 const BALANCER_KEYS = [
     "clientServiceType",
     "memberServices",
+    "commonAnnotations",
     "serviceAnnotations",
     "loadBalancerSourceRanges",
     "loadBalancerClass",
 ] as const;
+
+const BALANCER_GUIDE = "See docs/production.md, 'Internal load balancers'.";
 
 export const NETWORK_CHECKS: FeatureCheck[] = [
     conflict(
@@ -57,7 +60,21 @@ export const NETWORK_CHECKS: FeatureCheck[] = [
         ({ stableAddresses, adopt }) =>
             stableAddresses && adopt && "Finish the adoption first, and set stableAddresses afterwards.",
     ),
-    warning(BALANCER_KEYS, loadBalancerWarnings),
+    conflict(BALANCER_KEYS, (options) =>
+        publicBalancers(options).map(
+            (key) =>
+                options.loadBalancerSourceRanges.length === 0 && {
+                    key,
+                    value: "LoadBalancer",
+                    fix: `On most clouds, etcd would get a public address. Set loadBalancerSourceRanges to the clients' addresses (0.0.0.0/0 admits everyone), or make the load balancer internal. ${BALANCER_GUIDE}`,
+                },
+        ),
+    ),
+    warning(BALANCER_KEYS, (options) =>
+        publicBalancers(options).map(
+            (key) => `${key} is LoadBalancer, and loadBalancerSourceRanges open it to the internet. ${BALANCER_GUIDE}`,
+        ),
+    ),
 ];
 
 const typesOf = (options: Options<"clientServiceType" | "memberServices">) => [
@@ -65,19 +82,19 @@ const typesOf = (options: Options<"clientServiceType" | "memberServices">) => [
     options.memberServices?.type,
 ];
 
-/** The client Service and the member Services have separate annotations, so each is checked. */
-function loadBalancerWarnings(options: OptionsIn<typeof BALANCER_KEYS>): string[] {
-    const { clientServiceType, memberServices, serviceAnnotations } = options;
-    const text = (key: string) =>
-        `${key} is LoadBalancer, without loadBalancerSourceRanges, a class or an internal annotation: on most clouds, etcd gets a public address. Set loadBalancerSourceRanges, or make the load balancer internal. See docs/production.md, 'Internal load balancers'.`;
-    const balancers: [key: string, type: string | undefined, annotations: Record<string, string>][] = [
+/** The settings that create a public load balancer. The client Service and the member Services have separate annotations. */
+function publicBalancers(options: OptionsIn<typeof BALANCER_KEYS>): string[] {
+    const { clientServiceType, memberServices, commonAnnotations, serviceAnnotations } = options;
+    const { loadBalancerSourceRanges: ranges, loadBalancerClass } = options;
+    const services: [key: string, type: string | undefined, annotations?: Record<string, string>][] = [
         ["clientServiceType", clientServiceType, serviceAnnotations],
-        ["memberServices.type", memberServices?.type, memberServices?.annotations ?? {}],
+        ["memberServices.type", memberServices?.type, memberServices?.annotations],
     ];
-    return balancers
-        .filter(([, type, annotations]) => {
-            const { loadBalancerSourceRanges: ranges, loadBalancerClass } = options;
-            return type === "LoadBalancer" && !isRestricted({ ranges, class: loadBalancerClass, annotations });
-        })
-        .map(([key]) => text(key));
+    return services
+        .filter(([, type]) => type === "LoadBalancer")
+        .filter(
+            ([, , own]) =>
+                !isRestricted({ ranges, class: loadBalancerClass, annotations: { ...commonAnnotations, ...own } }),
+        )
+        .map(([key]) => key);
 }

@@ -20,6 +20,7 @@ export const NETWORK = {
         type: "ClientServiceType",
         default: ClientServiceType.ClusterIP,
         description: "Type of the client Service: `ClusterIP`, `NodePort` or `LoadBalancer`",
+        examples: ["NodePort"],
         change: IN_PLACE,
     },
     nodePort: {
@@ -29,7 +30,7 @@ export const NETWORK = {
         defaultText: "chosen by Kubernetes",
         description: "Node port of the client Service, 30000 to 32767. Requires `NodePort` or `LoadBalancer`",
         examples: [30379, 30380],
-        needs: { clientServiceType: "LoadBalancer" },
+        needs: { clientServiceType: "NodePort" },
         change: IN_PLACE,
     },
     serviceAnnotations: {
@@ -42,10 +43,11 @@ export const NETWORK = {
         kind: "texts",
         check: isListOf(isCidr, 64),
         allowed: "a list of at most 64 CIDR ranges such as 10.0.0.0/8",
-        defaultText: "any address",
+        defaultText: "none",
         fallback: [],
         description: "CIDR ranges that may connect to the load balancers. Requires `LoadBalancer`",
-        details: "The preview warns about a load balancer that has no ranges, class or internal annotation",
+        details:
+            "A load balancer that is not [internal](docs/production.md#internal-load-balancers) needs at least one, which may be `0.0.0.0/0`",
         examples: CIDR_EXAMPLES,
         needs: { clientServiceType: "LoadBalancer" },
         change: IN_PLACE,
@@ -57,7 +59,7 @@ export const NETWORK = {
         defaultText: "the Kubernetes cluster's default",
         description: "Load balancer implementation. Requires `LoadBalancer`",
         examples: ["service.k8s.aws/nlb", "example.org/internal"],
-        needs: { clientServiceType: "LoadBalancer" },
+        needs: { clientServiceType: "LoadBalancer", loadBalancerSourceRanges: ["192.0.2.0/24"] },
         change: "needs an intermediate `pulumi up` without a load balancer",
     },
     memberServices: {
@@ -70,7 +72,7 @@ export const NETWORK = {
         description: "[One Service per member](docs/clients.md#clients-outside-the-kubernetes-cluster)",
         details:
             "They are for external clients that do their own load balancing. The output `externalEndpoints` lists their URLs. With `tls: generated` or `cert-manager`, the certificate includes their hosts",
-        examples: [{ type: "LoadBalancer", host: "etcd-%d.example.org" }],
+        examples: [{ type: "NodePort", host: "etcd-%d.example.org" }],
         change: IN_PLACE,
     },
     stableAddresses: {

@@ -361,9 +361,10 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      */
     serviceAnnotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /**
-     * CIDR ranges that may connect to the load balancers. Requires `LoadBalancer`. The preview warns about a load
-     * balancer that has no ranges, class or internal annotation. Changing it is applied in place.
-     * @default any address
+     * CIDR ranges that may connect to the load balancers. Requires `LoadBalancer`. A load balancer that is not internal
+     * (docs/production.md#internal-load-balancers) needs at least one, which may be `0.0.0.0/0`. Changing it is applied
+     * in place.
+     * @default none
      */
     loadBalancerSourceRanges?: pulumi.Input<pulumi.Input<string>[]>;
     /**

@@ -3,7 +3,8 @@ import type { Cases } from "./cases";
 
 export const NETWORK = {
     clientServiceType: {
-        good: ["ClusterIP", "NodePort", "LoadBalancer"],
+        good: ["ClusterIP", "NodePort"],
+        together: ["LoadBalancer"],
         type: [1, null],
         range: ["clusterip", "ExternalName", ""],
     },
