@@ -1,7 +1,17 @@
 /** The command line of `etcd-cluster`. docs/commands.md is generated from it. */
 import { Argument, Command, Option } from "commander";
 
-import { add, clusterId, confirmed, described, duration, memberOption, ordinal, port } from "./command-line/arguments";
+import {
+    add,
+    clusterId,
+    confirmed,
+    described,
+    duration,
+    memberOption,
+    ordinal,
+    port,
+    refuseInvalidUtf8,
+} from "./command-line/arguments";
 import { addCheck } from "./command-line/check";
 import { addProcedures } from "./command-line/procedures";
 import { backUpNow, listBackups } from "./commands/backup";
@@ -43,6 +53,7 @@ export function createProgram(): Command {
         .configureHelp({ showGlobalOptions: true })
         .showHelpAfterError("For the options and examples, add --help.")
         .addHelpText("after", ["", "Exit codes:", ...EXIT_CODES.map((line) => `  ${line}`)].join("\n"))
+        .hook("preAction", ({ args }) => args.forEach(refuseInvalidUtf8))
         .exitOverride();
     addInit(program);
     addInspection(program);
@@ -100,7 +111,9 @@ function addInspection(program: Command): void {
         "Writes a file for a bug report. It has states, warnings and logs, but no Secret, key or value.",
         ["report"],
         report,
-    ).argument("[file]", "the file to write, instead of NAME-report.json");
+    )
+        .argument("[file]", "the file to write, instead of NAME-report.json")
+        .option("--overwrite", "replace the file if it exists");
 }
 
 function addAccess(program: Command): void {
@@ -159,10 +172,11 @@ function addBackups(program: Command): void {
         snapshot,
         "save",
         "Saves a snapshot to a local file, and checks its hash. It needs a quorum, unless the volume comes from another namespace.",
-        ["snapshot save snapshot.db"],
+        ["snapshot save snapshot.db", "snapshot save nightly.db --overwrite"],
         saveSnapshot,
     )
         .addOption(memberOption("a follower"))
+        .option("--overwrite", "replace the file if it exists, once the new snapshot is complete")
         .argument("<file>");
     add(
         snapshot,

@@ -4,6 +4,16 @@ import { InvalidArgumentError, Option, type Command } from "commander";
 import { millisecondsIn } from "../../components/etcd-cluster/for-cli";
 import type { Cluster, Selection } from "../cluster/cluster";
 import { selectCluster } from "../stack/connect";
+import { UsageError } from "../support/errors";
+
+/** Node.js puts U+FFFD in place of bytes that are not UTF-8, so the command would act on another key, value or file. */
+export function refuseInvalidUtf8(argument: string): void {
+    if (argument.includes("\uFFFD")) {
+        throw new UsageError(
+            `an argument is not valid UTF-8, or contains U+FFFD. Use a prefix that ends before that place, pass a value on standard input, or use your own etcdctl beside: etcd-cluster connect`,
+        );
+    }
+}
 
 /** Parses a member's ordinal from a number or a pod's name. */
 export function ordinal(text: string): number {

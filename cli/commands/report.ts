@@ -12,6 +12,7 @@ import { readView } from "../cluster/view";
 import { readWarnings } from "../doctor/diagnose";
 import { advise } from "../plans/accepted-advice";
 import { EXIT } from "../support/errors";
+import { refuseToReplace, type OverwriteOptions } from "../support/local-file";
 import { print, type OutputOptions } from "../support/output";
 import { buildStatus } from "./status";
 
@@ -19,9 +20,10 @@ const LOG_LINES = 2000;
 
 export async function report(
     cluster: Cluster,
-    options: OutputOptions,
+    options: OutputOptions & OverwriteOptions,
     file = `${cluster.name}-report.json`,
 ): Promise<number> {
+    refuseToReplace(file, options);
     const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster).catch(() => [])]);
     const pods = view.objects.filter(({ kind }) => kind === "Pod") as V1Pod[];
     const content = {
@@ -36,7 +38,7 @@ export async function report(
     fs.writeFileSync(
         file,
         `${withoutLogins(JSON.stringify(content, (_, value: unknown) => (typeof value === "string" ? withoutCrashDetails(value) : value), 2))}\n`,
-        { mode: 0o600 },
+        { mode: 0o600, flag: options.overwrite ? "w" : "wx" },
     );
     print(
         options,

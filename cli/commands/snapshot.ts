@@ -7,6 +7,7 @@ import { ETCDCTL, execArguments, type Cluster } from "../cluster/cluster";
 import { DATA_ROOT, RESERVE_BYTES } from "../cluster/pod-report";
 import { isFromOtherNamespace, memberAt, readView, type Member, type View } from "../cluster/view";
 import { EXIT, Refusal } from "../support/errors";
+import { refuseToReplace, type OverwriteOptions } from "../support/local-file";
 import { print, quoted, log, formatSize, type OutputOptions } from "../support/output";
 
 type Options = OutputOptions & { member?: number };
@@ -19,7 +20,12 @@ sh ${ETCDCTL} snapshot save "$file" >&2 && exec 3<"$file" && rm "$file" && cat <
 /** Streams a fenced member's database, which nothing changes, and then its hash. Together they are a snapshot. */
 const COPY = `cd ${DATA_ROOT}/default.etcd/member/snap && cat db && sha256sum <db | cut -c 1-64 | xxd -r -p`;
 
-export async function saveSnapshot(cluster: Cluster, options: Options, file: string): Promise<number> {
+export async function saveSnapshot(
+    cluster: Cluster,
+    options: Options & OverwriteOptions,
+    file: string,
+): Promise<number> {
+    refuseToReplace(file, options);
     const view = await readView(cluster);
     const member = options.member === undefined ? chooseSnapshotSource(view) : memberAt(view, options.member);
     const { name, report } = member;
@@ -33,7 +39,9 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
         );
     }
     const part = `${file}.part`;
-    const descriptor = fs.openSync(part, "w", 0o600);
+    // A concurrent run may still write to the old one, which must not become the saved file.
+    fs.rmSync(part, { force: true });
+    const descriptor = fs.openSync(part, "wx", 0o600);
     try {
         log(
             isCopy
@@ -48,6 +56,7 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
         );
         fs.fsyncSync(descriptor);
         const saved = await checkSnapshot(part);
+        refuseToReplace(file, options);
         fs.renameSync(part, file);
         print(options, { file, ...saved }, `saved ${file}: ${formatSize(saved.size)}, SHA-256 ${saved.sha256}`);
         return EXIT.ok;

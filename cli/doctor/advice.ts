@@ -3,6 +3,7 @@ import { PVC_TEMPLATE, REFRESHING_UPDATE } from "../../components/etcd-cluster/f
 import { quorumSurvives, quorumSurvivesForNow } from "../cluster/evidence";
 import type { Code } from "../cluster/reason";
 import { desiredReplicas, findPvc, type Member, type View } from "../cluster/view";
+import { newSnapshotName } from "../support/local-file";
 import { wasNeverReady } from "./deadlines";
 import { SAFE, UNCHANGED, type Advice } from "./finding";
 import { otherCluster } from "./kept-volumes";
@@ -149,7 +150,7 @@ export const CAUSES = {
         "other-namespace",
         (found) =>
             run(
-                `snapshot save snapshot.db --member ${found.member.ordinal}`,
+                `snapshot save ${newSnapshotName(found.view.cluster.name)} --member ${found.member.ordinal}`,
                 "docs/disaster-recovery.md, 'Volumes from another namespace'",
                 "Restore a backup. If you have none, save this volume's database, and restore that file.",
                 UNCHANGED,

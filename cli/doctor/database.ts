@@ -6,6 +6,7 @@ import { isRollbackAlarm } from "../cluster/membership";
 import { RESERVE_BYTES } from "../cluster/pod-report";
 import { findRequest } from "../cluster/recovery-request";
 import { hasAlarm, largestDbSize, quotaBytes, type View } from "../cluster/view";
+import { newSnapshotName } from "../support/local-file";
 import { compareHashes } from "./advice";
 import { SAFE, type Advice, type Found } from "./finding";
 import { resumingCommand } from "./unfinished";
@@ -97,7 +98,7 @@ function shrinkBelow(view: View, share: number): Advice {
 export function tooManyKeys(view: View): Advice {
     const { cluster, members } = view;
     const down = members.find((member) => !isHealthy(member));
-    const deletion = ["snapshot save snapshot.db", "etcdctl -- del --prefix PREFIX", "reclaim"]
+    const deletion = [`snapshot save ${newSnapshotName(cluster.name)}`, "etcdctl -- del --prefix PREFIX", "reclaim"]
         .map((words) => cluster.command(words))
         .join(" && ");
     if (!down) {

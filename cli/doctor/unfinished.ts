@@ -10,6 +10,7 @@ import {
     type Request,
 } from "../cluster/recovery-request";
 import type { Member, View } from "../cluster/view";
+import { newSnapshotName } from "../support/local-file";
 import { printable, quoted } from "../support/output";
 import type { Advice, Found } from "./finding";
 
@@ -103,7 +104,7 @@ function withoutSpareQuorum({ members, cluster }: View): Partial<Advice> {
         return {};
     }
     const data = "Too few volumes would be left for a quorum. Do not stop any pod.";
-    const save = cluster.command("snapshot save snapshot.db");
+    const save = cluster.command(`snapshot save ${newSnapshotName(cluster.name)}`);
     return needed > MAX_REPLICAS
         ? {
               data,

@@ -12,6 +12,7 @@ import { Forward } from "../cluster/forward";
 import { succeeding } from "../cluster/kubectl";
 import type { View } from "../cluster/view";
 import { Refusal } from "../support/errors";
+import { newSnapshotName } from "../support/local-file";
 
 export interface Access {
     cluster: Cluster;
@@ -100,7 +101,7 @@ export async function downloadSnapshot(etcd: Connection, file: string): Promise<
 
 /** Saves the new members' data in the working directory, and returns the file's name. */
 export async function saveOwnSnapshot(view: View): Promise<string> {
-    const file = `${view.cluster.name}-${new Date().toISOString().replace(/[-:]|\.\d+/g, "")}.db`;
+    const file = newSnapshotName(view.cluster.name);
     await withEtcd(await readOwnAccess(view), (etcd) => downloadSnapshot(etcd, file));
     return file;
 }

@@ -133,7 +133,9 @@ describe("etcd-cluster doctor leads out of", function () {
             const answer = id === "wrong-root-password" ? changedPassword : stack.name;
             const { status, stdout, stderr } = await shell(
                 stack,
-                next.replace("PREFIX", "old/").replace("snapshot.db", `${process.env.TEST_WORK}/${randomUUID()}.db`),
+                next
+                    .replace("PREFIX", "old/")
+                    .replace("snapshot save ", `snapshot save ${process.env.TEST_WORK}/${randomUUID()}`),
                 `${answer}\n`,
             );
             console.log(`      ${id}: ${next}: exit ${status}`);
