@@ -35,15 +35,15 @@ const COMPILER_OPTIONS = {
 
 const IGNORED = `node_modules/
 
-# Snapshots and undo files hold etcd's data, and a key decrypts its backups.
+# Snapshots and undo files hold etcd's data, a key decrypts its backups, and a report names the infrastructure.
 *.db
-*.db.part
 *.db.gz*
 *.db.enc
+*.part
 *-replaced-*.jsonl
-*-unfinished-*.jsonl*
+*-unfinished-*.jsonl
 *.key
-*-report.json
+*report.json
 `;
 
 const TOOLS = ["@types/node", "ts-node", "typescript"];

@@ -8,6 +8,7 @@ import * as path from "path";
 import { parse } from "yaml";
 
 import { CLI_BIN } from "../../../tools/cli/etcd-cluster";
+import { CHECKOUT } from "../../../tools/support/paths";
 
 describe("etcd-cluster init", () => {
     let parent: string;
@@ -50,17 +51,30 @@ describe("etcd-cluster init", () => {
         assert.deepEqual(fs.readdirSync(parent), []);
     });
 
-    it("keeps snapshots, keys and undo files out of git, but not the tarball", () => {
-        init(".");
-        execFileSync("git", ["init", "--quiet"], { cwd: parent });
-        const ignored = [
-            "snapshot.db",
-            "a-migrate-from.db.part",
-            "backup.key",
-            "a-replaced-1.jsonl",
-            "a-unfinished-1.jsonl.part",
-        ];
-        const args = ["check-ignore", ...ignored, "etcd-cluster-1.0.0.tgz", "Pulumi.db.yaml"];
-        assert.deepEqual(execFileSync("git", args, { cwd: parent, encoding: "utf8" }).trim().split("\n"), ignored);
-    });
+    const projects: Record<string, () => unknown> = {
+        "a new project": () => init("."),
+        "the checkout": () => fs.copyFileSync(path.join(CHECKOUT, ".gitignore"), path.join(parent, ".gitignore")),
+    };
+    for (const [project, create] of Object.entries(projects)) {
+        it(`keeps the files that the commands and the manual write out of git in ${project}, but not the tarball`, () => {
+            create();
+            execFileSync("git", ["init", "--quiet"], { cwd: parent });
+            const ignored = [
+                "prod.db",
+                "prod.db.part",
+                "any-name.part",
+                "snapshot.db.gz",
+                "snapshot.db.gz.enc",
+                "a-20270101T000000Z.db",
+                "a-migrate-from.db",
+                "backup.key",
+                "a-replaced-1.jsonl",
+                "a-unfinished-1.jsonl",
+                "a-unfinished-1.jsonl.part",
+                "a-report.json",
+            ];
+            const args = ["check-ignore", ...ignored, "etcd-cluster-1.0.0.tgz", "Pulumi.db.yaml"];
+            assert.deepEqual(execFileSync("git", args, { cwd: parent, encoding: "utf8" }).trim().split("\n"), ignored);
+        });
+    }
 });
