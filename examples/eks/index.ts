@@ -15,14 +15,34 @@ const cluster = new eks.Cluster("main", {
     vpcId: vpc.vpcId,
     publicSubnetIds: vpc.publicSubnetIds,
     privateSubnetIds: vpc.privateSubnetIds,
-    nodeAssociatePublicIpAddress: false,
     authenticationMode: eks.AuthenticationMode.Api,
-    instanceType: "m6i.large",
-    minSize: 3,
-    desiredCapacity: 3,
-    maxSize: 4,
+    skipDefaultNodeGroup: true,
+    // The kubeconfig must log in with the profile that created the cluster.
+    providerCredentialOpts: { profileName: aws.config.profile },
 });
 const clusterName = cluster.eksCluster.name;
+
+const nodeRole = new aws.iam.Role("nodes", {
+    assumeRolePolicy: aws.iam.assumeRolePolicyForPrincipal({ Service: "ec2.amazonaws.com" }),
+});
+const nodePolicies = Object.entries({
+    worker: aws.iam.ManagedPolicy.AmazonEKSWorkerNodePolicy,
+    network: aws.iam.ManagedPolicy.AmazonEKS_CNI_Policy,
+    registry: aws.iam.ManagedPolicy.AmazonEC2ContainerRegistryReadOnly,
+}).map(([name, policyArn]) => new aws.iam.RolePolicyAttachment(`nodes-${name}`, { role: nodeRole, policyArn }));
+
+// EKS drains a managed node before it updates it, and so respects etcd's disruption budget.
+const nodes = new eks.ManagedNodeGroup(
+    "main",
+    {
+        cluster,
+        nodeRole,
+        subnetIds: vpc.privateSubnetIds,
+        instanceTypes: ["m6i.large"],
+        scalingConfig: { minSize: 3, desiredSize: 3, maxSize: 4 },
+    },
+    { dependsOn: nodePolicies },
+);
 
 // Without clusterIdentifier, a later change to the kubeconfig could replace every Kubernetes object.
 const provider = new k8s.Provider("main", {
@@ -33,7 +53,7 @@ const provider = new k8s.Provider("main", {
 const identityAgent = new aws.eks.Addon(
     "pod-identity",
     { clusterName, addonName: "eks-pod-identity-agent" },
-    { dependsOn: cluster },
+    { dependsOn: nodes },
 );
 const assumeRolePolicy = JSON.stringify({
     Version: "2012-10-17",
