@@ -152,6 +152,16 @@ describe("the alerts' runbook URLs", () => {
 });
 
 describe("the runbook commands", () => {
+    it("put no key or password in the arguments of a program", () => {
+        const secretArgument =
+            /--from-literal[= ]\S*(secret|password|token|key)|--(new-user-)?password[= ]|(--user|user add|curl.* -u)[= ]\S+:|config set --secret \w+ +[^\s#&|]/i;
+        const lines = DOCUMENTS.flatMap((file) => shellBlocks(file).join("").split("\n"));
+        assert.deepEqual(
+            lines.filter((line) => secretArgument.test(line)),
+            [],
+        );
+    });
+
     for (const file of RUNBOOKS) {
         it(`of ${file} parse as POSIX shell`, () => {
             const blocks = shellBlocks(file);
