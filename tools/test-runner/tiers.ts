@@ -11,6 +11,7 @@ import { clientPrograms } from "../toolchain/client-programs";
 import { clusterTools } from "../toolchain/cluster";
 import { certManagerDefinitions, prometheusOperatorDefinitions } from "../toolchain/definitions";
 import { examplePrograms } from "../toolchain/example-programs";
+import { muslBusybox } from "../toolchain/musl-busybox";
 import { programsUnavailable, systemTools } from "../toolchain/packages";
 import { patroniEnvironment } from "../toolchain/patroni";
 import { ADOPTED_ETCD, CHART_ETCDS, OTHER_ETCDS } from "../toolchain/pins";
@@ -45,11 +46,15 @@ export const unit: Tier = {
 };
 
 /** mocha in a sandbox of namespaces. */
-function inSandbox(environment: () => Promise<NodeJS.ProcessEnv>, timeoutSeconds: number, grep?: string): Session {
+function inSandbox(
+    environment: (files: string[]) => Promise<NodeJS.ProcessEnv>,
+    timeoutSeconds: number,
+    grep?: string,
+): Session {
     return {
         prepare: async (files) => ({
             argv: sandboxCommand(mocha(files, timeoutSeconds, grep)),
-            env: await installing(environment),
+            env: await installing(() => environment(files)),
         }),
     };
 }
@@ -82,8 +87,9 @@ const STORE = ["rclone", "versitygw"];
 /** etcd 3.5 is the last minor version with the v2 API. */
 const SCRIPTS = [...SANDBOXED, ...STORE, "judge", otherEtcd("3.5")];
 
-async function scriptsEnvironment(): Promise<NodeJS.ProcessEnv> {
-    return withTools(await resolveTools(SCRIPTS), await functionsEnvironment());
+async function scriptsEnvironment(files: string[] = []): Promise<NodeJS.ProcessEnv> {
+    const musl = files.includes(testFile("scripts/musl")) && { musl: await muslBusybox() };
+    return withTools({ ...(await resolveTools(SCRIPTS)), ...musl }, await functionsEnvironment());
 }
 
 export const scripts: Tier = {

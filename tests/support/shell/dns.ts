@@ -15,6 +15,8 @@ export class DnsServer {
     mode: "answer" | "fail" | "silent" = "answer";
     /** Names that get NXDOMAIN, as from a server that has not seen the pod yet. */
     readonly denied = new Set<string>();
+    /** Domains in which every name gets this response code, and no record. */
+    readonly brokenDomains = new Map<string, number>();
     private readonly records = new Map<string, string[]>();
     private readonly socket = dgram.createSocket("udp4");
 
@@ -73,6 +75,10 @@ export class DnsServer {
 
     private lookUp(question: Question): { rcode: number; answers: dnsPacket.Answer[] } {
         const name = question.name.toLowerCase();
+        const broken = [...this.brokenDomains].find(([domain]) => name.endsWith(`.${domain}`));
+        if (broken) {
+            return { rcode: broken[1], answers: [] };
+        }
         const addresses = this.records.get(name);
         if (!addresses || this.denied.has(name)) {
             return { rcode: NXDOMAIN, answers: [] };

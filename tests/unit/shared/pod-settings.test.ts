@@ -235,6 +235,14 @@ describe("the pod settings", () => {
         assert.equal(await zones("none"), undefined);
     });
 
+    it("lower ndots in every pod if the members' names are short, and keep it beside the user's options", async () => {
+        const pod = { dnsConfig: { options: [{ name: "timeout", value: "1" }] } };
+        for (const { spec } of (await templates({ stableAddresses: true, pod })).all) {
+            assert.deepEqual(spec.dnsConfig.options, [{ name: "ndots", value: "4" }, ...pod.dnsConfig.options]);
+        }
+        assert.equal((await templates()).members.spec.dnsConfig, undefined);
+    });
+
     it("leave the UID and GID to the platform, or set fixed ones", async () => {
         for (const { spec } of (await templates({ podSecurity: "platform" })).all) {
             assert.doesNotMatch(JSON.stringify(spec), /runAsUser|runAsGroup|"fsGroup"/);

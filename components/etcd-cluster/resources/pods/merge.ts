@@ -11,6 +11,7 @@ const MERGE_KEYS: Record<string, string> = {
     volumes: "name",
     env: "name",
     imagePullSecrets: "name",
+    options: "name",
     volumeMounts: "mountPath",
     hostAliases: "ip",
     topologySpreadConstraints: "topologyKey",

@@ -11,6 +11,7 @@ import { meshOptOut } from "../../settings/checks/meshes";
 import { RESERVED_CONTAINERS, RESERVED_INIT_CONTAINERS } from "../../settings/checks/pod-reserved-names";
 import type { Options, OptionsIn } from "../../settings/options";
 import { labelled } from "../shared/metadata";
+import { resolverSettings } from "./dns";
 import { affinityOfJobs } from "./job-affinity";
 import { merged } from "./merge";
 import { TOKEN_MOUNT, tokenVolume } from "./volumes";
@@ -33,7 +34,7 @@ type Named = { name: string };
 const POD_KEYS = [
     ...(["commonLabels", "commonAnnotations", "podLabels", "podAnnotations", "pod"] as const),
     ...(["imagePullSecrets", "tolerations", "nodeSelector", "priorityClassName"] as const),
-    ...(["imagePullPolicy", "toolboxImage", "helperResources"] as const),
+    ...(["imagePullPolicy", "toolboxImage", "helperResources", "clusterDomain"] as const),
 ];
 type PodOptions = OptionsIn<typeof POD_KEYS>;
 
@@ -82,7 +83,7 @@ function withPodSettings(
     own: OwnSettings,
 ): Template {
     const { automountServiceAccountToken: mayAutomount = true } = options.pod;
-    const base = mayAutomount ? spec : withoutAutomount(spec);
+    const base = { ...(mayAutomount ? spec : withoutAutomount(spec)), ...resolverSettings(options) };
     const overrides = [
         applicableTo(spec, own.pod),
         Object.keys(own.affinity).length === 0 ? {} : { affinity: own.affinity },

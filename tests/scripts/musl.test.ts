@@ -1,0 +1,93 @@
+// The default toolbox and the archiver's image resolve names with musl, which gives up at the first search domain that answers
+// SERVFAIL or without data. Pods inherit such domains from their node.
+import assert from "node:assert/strict";
+import { once } from "events";
+import * as fs from "fs";
+import * as http from "http";
+import * as path from "path";
+
+import type { V1PodSpec } from "@kubernetes/client-node";
+
+import type { EtcdClusterArgs } from "../../components";
+import { collect } from "../../tools/support/run";
+import { SCRIPTS } from "../../tools/support/scripts";
+import { sandboxRoot } from "../../tools/test-runner/sandbox";
+import { DnsServer } from "../support/shell/dns";
+import { podOf } from "../support/unit/manifests";
+
+const NODE_DOMAIN = "corp.example";
+const ADDRESS = "127.0.53.1";
+const METRICS_PORT = 2381;
+
+/** The file that the kubelet writes for a member. A later option overrides an earlier one. */
+function resolvConf(args: EtcdClusterArgs, domain: string): string {
+    const options = (podOf(args) as V1PodSpec).dnsConfig?.options ?? [];
+    return [
+        `search default.svc.${domain} svc.${domain} ${domain} ${NODE_DOMAIN}`,
+        `nameserver ${ADDRESS}`,
+        ...[{ name: "ndots", value: "5" }, ...options].map(({ name, value }) => `options ${name}:${value}`),
+        "",
+    ].join("\n");
+}
+
+/** Requests `url`, a shell word, as the scripts of a pod with these settings do. */
+async function get(url: string, args: EtcdClusterArgs = {}): Promise<string> {
+    const { clusterDomain = "cluster.local", stableAddresses } = args;
+    const directory = fs.mkdtempSync(path.join(sandboxRoot(), "musl-"));
+    fs.writeFileSync(path.join(directory, "resolv.conf"), resolvConf(args, String(clusterDomain)));
+    const script = `
+        mount --bind resolv.conf /etc/resolv.conf
+        ln -s "$(command -v busybox-musl)" wget
+        PATH=$PWD:$PATH
+        for module in env text pod etcd; do . "$SCRIPTS_DIR/lib/$module.sh"; done
+        etcd_http_get ${url}`;
+    const env = {
+        PATH: process.env.PATH,
+        SCRIPTS_DIR: SCRIPTS,
+        STATE_DIR: directory,
+        ...{ POD_NAME: "db-0", POD_NAMESPACE: "default", SET_NAME: "db", SERVICE_NAME: "db" },
+        ...{ CLUSTER_STATE_NAME: "state", REQUEST_NAME: "request", INITIAL_CLUSTER_TOKEN: "token" },
+        CLUSTER_DOMAIN: String(clusterDomain),
+        STABLE_ADDRESSES: stableAddresses ? "yes" : "",
+    };
+    // Not busybox's shell, which may prefer its own wget.
+    const { stdout, stderr } = await collect(["unshare", "--mount", "/bin/sh", "-ec", script], { cwd: directory, env });
+    return stdout + stderr;
+}
+
+for (const [answer, rcode] of Object.entries({ SERVFAIL: 2, "without data": 0 })) {
+    describe(`with musl, and a search domain that answers ${answer},`, () => {
+        const dns = new DnsServer(ADDRESS);
+        const server = http.createServer((_request, response) => response.end("reached"));
+
+        before(async () => {
+            dns.brokenDomains.set(NODE_DOMAIN, rcode);
+            await dns.start();
+            await once(server.listen(METRICS_PORT, ADDRESS), "listening");
+        });
+
+        after(async () => {
+            dns.stop();
+            await once(server.close(), "close");
+        });
+
+        const members: Record<string, EtcdClusterArgs> = {
+            "db-1.db.default.svc.cluster.local": {},
+            "db-1.default.svc.cluster.local": { stableAddresses: true },
+            "db-1.db.default.svc.k8s": { clusterDomain: "k8s" },
+            "db-1.default.svc.k8s": { clusterDomain: "k8s", stableAddresses: true },
+        };
+        for (const [name, args] of Object.entries(members)) {
+            it(`the scripts reach the member ${name}`, async () => {
+                dns.publish(name, ADDRESS);
+                assert.equal(await get('"$(pod_metrics_url 1)/metrics"', args), "reached");
+            });
+        }
+
+        it("the scripts reach an old member whose name needs a search domain", async () => {
+            dns.publish("etcd-0.etcd.old.svc.cluster.local", ADDRESS);
+            const url = `http://etcd-0.etcd.old.svc:${METRICS_PORT}/version`;
+            assert.equal(await get(url, { stableAddresses: true }), "reached");
+        });
+    });
+}
