@@ -224,7 +224,7 @@ describe("the pod settings", () => {
             return members.spec.topologySpreadConstraints;
         };
         const [soft, ...more] = await zones("soft");
-        assert.deepEqual(more, []);
+        assert.deepEqual(more, [{ ...soft, topologyKey: "kubernetes.io/hostname" }]);
         assert.deepEqual(soft, {
             maxSkew: 1,
             topologyKey: "topology.kubernetes.io/zone",
@@ -290,8 +290,8 @@ describe("the pod settings", () => {
             assert.deepEqual(spec.securityContext.seccompProfile, { type: "Localhost" });
             assert.equal(spec.securityContext.runAsNonRoot, true);
         }
-        const [zone, ...more] = members.spec.topologySpreadConstraints;
-        assert.deepEqual([zone.maxSkew, more], [2, []]);
+        const [zone, node, ...more] = members.spec.topologySpreadConstraints;
+        assert.deepEqual([zone.maxSkew, node.maxSkew, more], [2, 1, []]);
     });
 
     it("reject overrides of fields that the scripts rely on, each with a reason", () => {

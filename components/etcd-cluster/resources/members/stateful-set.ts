@@ -57,7 +57,7 @@ export function statefulSet(
 const whenDeleted = ({ deletePvcsOnDestroy, confirmStorageMigration }: Options<"deletePvcsOnDestroy">): string =>
     deletePvcsOnDestroy && confirmStorageMigration === undefined ? "Delete" : "Retain";
 
-export const TEMPLATE_KEYS = [...MEMBER_POD_KEYS, ...CONTAINER_KEYS, "affinity", "restartTrigger"] as const;
+export const TEMPLATE_KEYS = [...MEMBER_POD_KEYS, ...CONTAINER_KEYS, "restartTrigger"] as const;
 
 export function podTemplate(
     options: OptionsIn<typeof TEMPLATE_KEYS>,

@@ -43,6 +43,7 @@ export const MEMBER_POD_KEYS = [
     "memberLabels",
     "memberAnnotations",
     "memberAffinity",
+    "affinity",
     "topologySpread",
 ] as const;
 
@@ -51,7 +52,7 @@ export type JobPodOptions = OptionsIn<typeof JOB_POD_KEYS>;
 
 export function memberTemplate(options: OptionsIn<typeof MEMBER_POD_KEYS>, { metadata, spec }: BaseTemplate): Template {
     const { memberLabels: labels, memberAnnotations: annotations, memberAffinity: affinity, pod } = options;
-    const spread = { ...spec, ...(options.topologySpread !== "none" && zoneSpread(options)) };
+    const spread = { ...spec, ...(options.topologySpread !== "none" && spreadConstraints(options)) };
     return withPodSettings(options, "etcd", { metadata, spec: spread }, { labels, annotations, affinity, pod });
 }
 
@@ -143,12 +144,25 @@ function withScheduling(options: PodOptions, spec: Spec): Spec {
 /**
  * Spreads the members over zones. If the nodes have no zone label, "soft" has no effect and "hard" leaves the pods
  * Pending.
+ *
+ * A preference for a zone can outweigh the preferred anti-affinity, and put a second member on a node while a busy node has none. The
+ * constraint for nodes prevents that. It must stay a preference: otherwise a member whose local volume shares a node would stay
+ * Pending after a restart, once another node is added.
  */
-function zoneSpread({ name, topologySpread }: Options<"topologySpread">): Pick<Spec, "topologySpreadConstraints"> {
-    const whenUnsatisfiable = topologySpread === "hard" ? "DoNotSchedule" : "ScheduleAnyway";
-    const labelSelector = { matchLabels: labelsOf(name) };
-    const topologyKey = "topology.kubernetes.io/zone";
-    return { topologySpreadConstraints: [{ maxSkew: 1, topologyKey, whenUnsatisfiable, labelSelector }] };
+function spreadConstraints({
+    name,
+    affinity,
+    topologySpread,
+}: Options<"affinity" | "topologySpread">): Pick<Spec, "topologySpreadConstraints"> {
+    const constraint = (topologyKey: string, whenUnsatisfiable: string) => ({
+        maxSkew: 1,
+        topologyKey,
+        whenUnsatisfiable,
+        labelSelector: { matchLabels: labelsOf(name) },
+    });
+    const zones = constraint("topology.kubernetes.io/zone", topologySpread === "hard" ? "DoNotSchedule" : "ScheduleAnyway");
+    const nodes = constraint("kubernetes.io/hostname", "ScheduleAnyway");
+    return { topologySpreadConstraints: affinity === "soft" && topologySpread === "soft" ? [zones, nodes] : [zones] };
 }
 
 /** An override of a built-in container applies only to the pods that have it. */
