@@ -13,6 +13,9 @@ import { State, targetArguments } from "./state";
 /** A path such as clients.orders.generations, and its new value. Undefined removes it. */
 export type Change = [path: string, value: unknown];
 
+/** Pulumi prints this for a value that a Pulumi ESC environment computes, unless it may open the environment. */
+const UNOPENED = "[unknown]";
+
 export class Stack {
     /** Undefined outside a project, where a fully qualified name still selects a stack. */
     readonly project = Project.find();
@@ -60,11 +63,16 @@ export class Stack {
 
     /** The config values that are set. The settings' keys lose their prefix, and all other keys keep theirs. */
     async readConfig(...flags: string[]): Promise<Record<string, string | undefined>> {
-        const all = JSON.parse(await this.read(["config", "--json", ...flags])) as Record<string, { value?: string }>;
+        const command = ["config", "--json", ...flags];
+        const listed = await this.read(command);
+        const opened = listed.includes(UNOPENED) ? await this.run([...command, "--open"]) : undefined;
+        const all = JSON.parse(opened?.status === 0 ? opened.stdout : listed) as Record<string, { value?: string }>;
+        // A value of an environment that the user may not open is missing, like a secret.
+        const valueOf = (text?: string) => (opened?.status !== 0 && text?.includes(UNOPENED) ? undefined : text);
         const prefix = this.fullKey("");
         const withoutPrefix = (key: string) => (key.startsWith(prefix) ? key.slice(prefix.length) : key);
         return Object.fromEntries(
-            Object.entries(all).map(([key, { value }]) => [withoutPrefix(key), value || undefined]),
+            Object.entries(all).map(([key, { value }]) => [withoutPrefix(key), valueOf(value) || undefined]),
         );
     }
 
