@@ -2,11 +2,12 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../components";
+import { COMPONENT_TYPE } from "../components/etcd-cluster/for-stacks";
 import { givenArguments, mergeArguments } from "./arguments";
-import { onClusterOfStack } from "./cluster-of-stack";
 import { clusterArgs } from "./config";
 import { describeAndExit } from "./describe";
 import { warnIfUnhealthy } from "./health";
+import { withNamedContext } from "./named-context";
 import { DESCRIPTION_FILE, RESOURCE_NAME, type ConfigLayout } from "./records";
 
 export interface EtcdStackSettings {
@@ -31,7 +32,7 @@ export interface EtcdStack {
 }
 
 /**
- * Creates an etcd cluster from the stack's config. It pins the stack to one Kubernetes cluster, and warns if members are unready
+ * Creates an etcd cluster from the stack's config. It refuses a new stack that names no Kubernetes context, and warns if members are unready
  * after an update. Call it once in a program. `opts` are the resource options of the EtcdCluster.
  */
 export function etcdStack(settings: EtcdStackSettings = {}, opts: pulumi.ComponentResourceOptions = {}): EtcdStack {
@@ -52,9 +53,21 @@ export function etcdStack(settings: EtcdStackSettings = {}, opts: pulumi.Compone
         return withOutputs(describeAndExit(descriptionFile, layout, { ...configured, ...given }, opts));
     }
     const merged = mergeArguments(config.name, configured, given, ownKeys);
-    const cluster = onClusterOfStack((pinned) => new EtcdCluster(RESOURCE_NAME, merged, pinned), opts, layout);
+    const cluster = withNamedContext((all) => new EtcdCluster(RESOURCE_NAME, merged, all), withLayout(opts, layout));
     warnIfUnhealthy(cluster);
     return withOutputs(cluster);
+}
+
+/** Records the layout in the component's inputs, where `etcd-cluster` reads it. */
+function withLayout(
+    opts: pulumi.ComponentResourceOptions,
+    configLayout: ConfigLayout,
+): pulumi.ComponentResourceOptions {
+    const record: pulumi.ResourceTransformation = (resource) =>
+        resource.type === COMPONENT_TYPE && resource.name === RESOURCE_NAME
+            ? { props: { ...resource.props, configLayout }, opts: resource.opts }
+            : undefined;
+    return { ...opts, transformations: [...(opts.transformations ?? []), record] };
 }
 
 /** Pulumi warns about an undefined stack output on every run. */

@@ -4,10 +4,10 @@ import type { ProviderSettings } from "../components/etcd-cluster/for-stacks";
 /** The component's name in Pulumi. If it followed the `name` setting, a change would create a second cluster instead of failing. */
 export const RESOURCE_NAME = "etcd";
 
-/** The type of the resource whose inputs hold the ID of the Kubernetes cluster, and the ConfigLayout. */
+/** Up to format 7, a resource of this type held the ID of the Kubernetes cluster and the ConfigLayout. Now the component does. */
 export const PIN_TYPE = "etcd:stacks:KubernetesCluster";
 
-/** Where the program takes its settings from. */
+/** Where the program takes its settings from. It is the component's input `configLayout`. */
 export interface ConfigLayout {
     /** Absent if the keys have the project's name as their prefix. */
     configNamespace?: string;

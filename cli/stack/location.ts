@@ -113,7 +113,7 @@ export async function locateConfigured(stack: Stack, state: State): Promise<Loca
         return status === 0 ? undefined : tolerate(new Refusal(`${stdout}${stderr}\nThe program's preview fails.`));
     }
     const { name, namespace, provider, hasDefaultProvider, args, ...layout } = JSON.parse(text) as Description;
-    // A pulumi destroy that stops at a protected resource has deleted the pin.
+    // Up to format 7, a pulumi destroy that stopped at a protected resource deleted the pin.
     if (isRecorded) {
         return locateComponent(stack, state, state.configured!, layout);
     }

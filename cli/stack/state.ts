@@ -1,5 +1,5 @@
 /** Finds the etcd clusters in a stack's state, and separates their resources from the program's others. */
-import { COMPONENT_TYPE, namesOf, OWN_URNS } from "../../components/etcd-cluster/for-cli";
+import { COMPONENT_TYPE, namesOf, OWN_URNS, settingText } from "../../components/etcd-cluster/for-cli";
 import { PIN_TYPE, RESOURCE_NAME, type ConfigLayout } from "../../stacks/records";
 import { quoted } from "../support/output";
 
@@ -17,6 +17,11 @@ export interface Resource {
     outputs?: { metadata?: { name?: string; uid?: string }; endpoint?: string; endpoints?: string[] };
 }
 
+interface PinInputs {
+    configLayout?: ConfigLayout;
+    kubernetesCluster?: string;
+}
+
 export interface Place {
     name: string;
     namespace: string;
@@ -31,6 +36,16 @@ const SECRET = "1b47061264138c4ac30d75fd1eb44270";
 function revealSecret(_: string, value: unknown): unknown {
     const { [SIGNATURE]: signature, plaintext = "null" } = (value ?? {}) as Record<string, string | undefined>;
     return signature === SECRET ? JSON.parse(plaintext, revealSecret) : value;
+}
+
+/** A provider's kubeconfig may be an object. It becomes text, or null if any part of it is still encrypted. */
+function revealSecrets(recorded: Resource): Resource {
+    const resource = JSON.parse(JSON.stringify(recorded), revealSecret) as Resource;
+    if (resource.type === "pulumi:providers:kubernetes" && resource.inputs?.kubeconfig) {
+        const isEncrypted = JSON.stringify(recorded.inputs!.kubeconfig).includes('"ciphertext":');
+        resource.inputs.kubeconfig = isEncrypted ? null : settingText(resource.inputs.kubeconfig);
+    }
+    return resource;
 }
 
 export const nameOf = ({ urn }: Resource): string => urn.split("::").slice(3).join("::");
@@ -77,8 +92,8 @@ export class State {
 
     /** `exported` is the output of `pulumi stack export`. */
     constructor(exported: string) {
-        const { deployment } = JSON.parse(exported, revealSecret) as { deployment?: { resources?: Resource[] } };
-        this.resources = deployment?.resources ?? [];
+        const { deployment } = JSON.parse(exported) as { deployment?: { resources?: Resource[] } };
+        this.resources = deployment?.resources?.map(revealSecrets) ?? [];
     }
 
     get components(): Resource[] {
@@ -91,8 +106,12 @@ export class State {
         return named.length === 1 ? named[0] : undefined;
     }
 
-    /** What `etcdStack` has recorded, such as the Kubernetes cluster's ID; see stacks/cluster-of-stack.ts. Undefined in other programs. */
+    /** What `etcdStack` has recorded, with the Kubernetes cluster's ID. Undefined in other programs. */
     get pin(): (ConfigLayout & { cluster?: string }) | undefined {
+        const { configLayout, kubernetesCluster } = (this.configured?.inputs ?? {}) as PinInputs;
+        if (configLayout) {
+            return { ...configLayout, cluster: kubernetesCluster };
+        }
         const pin = this.resources.find(({ type }) => type === PIN_TYPE);
         return pin && { ...pin.inputs };
     }
@@ -122,7 +141,7 @@ export class State {
         return this.resources.find(({ urn, id }) => `${urn}::${id}` === reference);
     }
 
-    /** The component, the children that it has registered, and its pin. */
+    /** The component, the children that it has registered, and the separate pin of an earlier format. */
     own(component = this.configured): Resource[] {
         const hasPin = component === this.configured;
         return this.resources.filter(

@@ -31,9 +31,11 @@ import { PROTECTION, trackChildren } from "./update/engine/children";
 import { extended } from "./update/engine/extension";
 import { isFirstUpdate, watchHistory } from "./update/engine/history";
 import { changeGuards, frozenInputs } from "./update/guards";
+import { pinKubernetesCluster } from "./update/guards/kubernetes-cluster";
 import { patches } from "./update/patches";
 import { preflight } from "./update/preflight";
 import { hasMigrated } from "./update/preflight/replacement";
+import { sameObjects } from "./update/preflight/same-objects";
 import { leavesWorkingStore } from "./update/preflight/store-change";
 import { Resumption } from "./update/resume";
 import { isUnresolved } from "./util/unresolved";
@@ -101,10 +103,14 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const children = trackChildren(name);
         const dryRuns = watchDryRuns(name);
         const resumption = new Resumption(name, () => context);
+        const hasObjects = resumption.journal.then((journal) => journal && !journal.wasMissing);
+        const pin = pinKubernetesCluster(name, () => context, hasObjects);
         const extensions = [
             changeGuards(name, args, () => context),
+            pin,
             history,
             children,
+            sameObjects(name, () => context),
             dryRuns,
             resumption.creations,
             patches(name, () => context),
@@ -113,7 +119,8 @@ export class EtcdCluster extends pulumi.ComponentResource {
             PROTECTION,
         ];
         const problems = isUnresolved(args) ? awaited.then((found) => found.problems) : undefined;
-        super(COMPONENT_TYPE, name, frozenInputs(args, options, problems), extended(COMPONENT_TYPE, opts, extensions));
+        const inputs = { ...frozenInputs(args, options, problems), ...pin.inputs };
+        super(COMPONENT_TYPE, name, inputs, extended(COMPONENT_TYPE, opts, extensions));
         const secrets = awaited.then((found) => found.secrets);
         const context: Context = {
             name,

@@ -24,7 +24,7 @@ export { canonicalSize, parseQuantity } from "./settings/values/quantity";
 export { choice, folded, size } from "./settings/values/scalar-spelling";
 export type { PlainArgs } from "./settings/values/setting";
 export { attempt } from "./util/attempt";
-export { expandHome, isInline, type ProviderSettings } from "./util/kubeconfig";
+export { expandHome, isInline, settingText, type ProviderSettings } from "./util/kubeconfig";
 export { targetOf, type Target } from "./util/kubernetes-target";
 export { selects } from "./util/label-selector";
 export { quoted } from "./util/quoted";

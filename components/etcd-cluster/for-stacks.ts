@@ -1,5 +1,5 @@
 /** All that the stack's program uses of the component, besides its public API. */
-export { REFRESHING_UPDATE } from "./names";
+export { COMPONENT_TYPE, REFRESHING_UPDATE } from "./names";
 export { isRestricted } from "./settings/checks/load-balancer";
 export { EACH_SETTING, KEYS, SETTINGS } from "./settings/topics";
 export { normalized } from "./settings/validation/normalize";
@@ -16,6 +16,6 @@ export { reportIgnoredRestart } from "./update/preflight/kubectl-rollout";
 export { attempt } from "./util/attempt";
 export { known } from "./util/awaiting";
 export { resourceHook } from "./util/hooks";
+export { targetOf, type Target } from "./util/kubernetes-target";
 export { omitUndefined } from "./util/omit-undefined";
 export { quoted } from "./util/quoted";
-export { unknownOutput } from "./util/sdk-internals";

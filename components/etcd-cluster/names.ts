@@ -16,6 +16,8 @@ export const ARCHIVER_CONTAINER = "archive";
 
 /** The annotation with Pulumi's recovery request. */
 export const RECOVER_FROM = "etcd-cluster/recover-from";
+/** The annotation of the request ConfigMap that permits a bootstrap; see resources/members/bootstrap-permit.ts. */
+export const BOOTSTRAP_PERMIT = "etcd-cluster/bootstrap-in";
 /** The annotation of the request ConfigMap with the UID of the cluster-state ConfigMap. */
 export const RECORDED_STATE = "etcd-cluster/cluster-state";
 /** The annotation of a migrated PVC template. scripts/migration/check-storage.sh reads it by name. */
@@ -222,7 +224,7 @@ export const DEFAULT_NAMESPACE = "default";
  */
 export const COMPONENT_TYPE = "etcd:index:EtcdCluster";
 
-/** Matches the components, their children and the stack's pin. */
+/** Matches the components and their children. */
 export const OWN_URNS = "**etcd:*:*Cluster**";
 
 /** Makes a Pulumi command spare a program's other resources. */

@@ -232,11 +232,11 @@ describe("EtcdCluster", () => {
         const [component] = of("EtcdCluster");
         assert.match(
             component!.beforeCreate.join(),
-            /^etcd-new(-\d+)?,etcd-owner(-\d+)?,etcd-kept-volumes(-\d+)?,etcd-namespace(-\d+)?$/,
+            /^etcd-kubernetes-cluster(-\d+)?,etcd-new(-\d+)?,etcd-owner(-\d+)?,etcd-kept-volumes(-\d+)?,etcd-namespace(-\d+)?$/,
         );
         assert.match(
             component!.beforeUpdate.join(),
-            /^etcd-frozen(-\d+)?,etcd-history(-\d+)?,etcd-old-members(-\d+)?$/,
+            /^etcd-frozen(-\d+)?,etcd-kubernetes-cluster(-\d+)?,etcd-history(-\d+)?,etcd-old-members(-\d+)?$/,
         );
         // A second cluster can have the same name under a parent of another type.
         const [, again] = await registerCluster();
@@ -357,11 +357,11 @@ describe("EtcdCluster's arguments", () => {
         const { options } = shown.find(({ type }) => type === "etcd:index:EtcdCluster")!;
         assert.match(
             options.beforeCreate.join(),
-            /^etcd-problems(-\d+)?,etcd-new(-\d+)?,etcd-owner(-\d+)?,etcd-kept-volumes(-\d+)?,etcd-namespace(-\d+)?$/,
+            /^etcd-problems(-\d+)?,etcd-kubernetes-cluster(-\d+)?,etcd-new(-\d+)?,etcd-owner(-\d+)?,etcd-kept-volumes(-\d+)?,etcd-namespace(-\d+)?$/,
         );
         assert.match(
             options.beforeUpdate.join(),
-            /^etcd-problems(-\d+)?,etcd-frozen(-\d+)?,etcd-history(-\d+)?,etcd-old-members(-\d+)?$/,
+            /^etcd-problems(-\d+)?,etcd-frozen(-\d+)?,etcd-kubernetes-cluster(-\d+)?,etcd-history(-\d+)?,etcd-old-members(-\d+)?$/,
         );
         assert.equal((set.inputs.spec as { replicas: number }).replicas, 3);
     });

@@ -64,6 +64,12 @@ describe("stored names", () => {
 
     it("include the hook that validates unresolved arguments", async () => {
         const { hooks } = await storedNames({ namespace: Promise.resolve("apps") });
-        assert.deepEqual(hooks, ["etcd-problems", "etcd-frozen", "etcd-history", "etcd-old-members"]);
+        assert.deepEqual(hooks, [
+            "etcd-problems",
+            "etcd-frozen",
+            "etcd-kubernetes-cluster",
+            "etcd-history",
+            "etcd-old-members",
+        ]);
     });
 });

@@ -2,7 +2,9 @@
  * Reads a stack that the user created with their own Pulumi CLI and backend. Secrets stay encrypted, so no passphrase is needed,
  * unless one of the few values used here is itself a secret.
  */
+import { COMPONENT_TYPE } from "../../components/etcd-cluster/names";
 import type { ProviderSettings } from "../../components/etcd-cluster/update/api/provider-settings";
+import { PIN_TYPE } from "../../stacks/records";
 import { CHECKOUT } from "../support/paths";
 import { collect } from "../support/run";
 import { find } from "../toolchain/packages";
@@ -17,9 +19,9 @@ export interface SelectedStack {
     configured: ProviderSettings;
     /** The settings that the last `pulumi up` used. Read only as far as the configuration leaves them open. */
     recorded: ProviderSettings;
-    /** The ID of the stack's Kubernetes cluster, as stacks/cluster-of-stack.ts records it. Absent in format 1. */
+    /** The ID of the stack's Kubernetes cluster. Absent in format 1. */
     clusterId?: string;
-    /** The ID that the user has accepted instead, after the cluster's CA or address changed. */
+    /** The IDs that the user has accepted instead, separated by commas, after the cluster's CA or address changed. */
     acceptedId?: string;
 }
 
@@ -61,7 +63,7 @@ export async function readSelectedStack(name?: string): Promise<SelectedStack | 
         return secrets.length === 0 ? values : run(advice, "--show-secrets");
     }
 
-    const { acceptedId, ...configured } = await read(["config", "--json"], fromConfig);
+    const { acceptedId, ...configured } = await read(["config", "--json", "--open"], fromConfig);
     const isNamed = Boolean(configured.context ?? configured.kubeconfig);
     const { statefulSet, namespace, location, clusterId, ...recorded } = await read<State>(
         ["stack", "export"],
@@ -94,7 +96,7 @@ function fromState({ deployment }: State, settings: string[]): Values {
         ...pick(resource("pulumi:pulumi:Stack")?.outputs, ["statefulSet", "namespace"]),
         ...pick(resource("pulumi:providers:kubernetes")?.inputs, settings),
         location: locationIn({ deployment }),
-        clusterId: resource("etcd:stacks:KubernetesCluster")?.inputs?.cluster,
+        clusterId: resource(COMPONENT_TYPE)?.inputs?.kubernetesCluster ?? resource(PIN_TYPE)?.inputs?.cluster,
     };
 }
 

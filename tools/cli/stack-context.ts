@@ -36,7 +36,7 @@ export function contextOf(stack: SelectedStack, requested?: string): { settings:
             `cannot reach the cluster of stack ${name}: ${where} has no ${context}. Set KUBECONFIG, or add \`-- --context NAME\` if your kubeconfig has another name for that cluster.`,
         );
     }
-    if (clusterId && target.id !== clusterId && target.id !== acceptedId) {
+    if (clusterId && target.id !== clusterId && !acceptedId?.split(",").includes(target.id)) {
         throw new Error(
             `nothing was done: stack ${name} is on the Kubernetes cluster ${clusterId}, but context ${target.context} leads to ${target.id} (${target.server}). Choose the stack's context with \`-- --context NAME\`, or another stack with \`-- --stack NAME\`. See docs/production.md, 'Kubernetes context'.`,
         );

@@ -9,6 +9,10 @@ export interface ProviderSettings {
     cluster?: string;
 }
 
+/** Pulumi passes an object, such as `eks.Cluster.kubeconfig`, to the provider as JSON. */
+export const settingText = (value: unknown): string | undefined =>
+    value === undefined || value === null ? undefined : typeof value === "string" ? value : JSON.stringify(value);
+
 /** Whether the setting holds the contents of a kubeconfig, and not a path. */
 export const isInline = (kubeconfig: string): boolean => /[\n{]/.test(kubeconfig);
 

@@ -118,7 +118,8 @@ function readInClusterTarget(env: NodeJS.ProcessEnv): Target | undefined {
  * proxy share a CA and differ by URL path. Without a CA, the address is the ID.
  */
 function identify(server: string, authority: string | undefined): { server: string; id: string } {
-    const url = new URL(server);
+    // A kubeconfig may omit the scheme.
+    const url = new URL(server.includes("://") ? server : `https://${server}`);
     const where = url.pathname.replace(/\/+$/, "");
     const id = authority === undefined ? `${url.host}${where}` : `ca:${fingerprint(authority)}${where}`;
     return { server, id };

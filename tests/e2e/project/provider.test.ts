@@ -14,6 +14,7 @@ import {
     writeProgram,
 } from "../../support/e2e/own-project";
 import { changed, type EtcdStack } from "../../support/e2e/stack";
+import { runbook } from "../../support/runbook";
 import { waitFor } from "../../support/shell/wait";
 
 /** The password stands for a cloud's cluster: its output is unknown in a preview that creates or replaces it. */
@@ -30,6 +31,8 @@ export = etcd.outputs;
 `;
 const second = (name: string) =>
     `new EtcdCluster("etcd-2", { name: "${name}", namespace, replicas: 1 }, { provider });`;
+
+const pinOf = async (stack: EtcdStack): Promise<string> => (await recorded(stack, "etcd")).inputs.kubernetesCluster;
 
 describe("a program that also provides the Kubernetes cluster", function () {
     let stack: EtcdStack;
@@ -51,7 +54,7 @@ describe("a program that also provides the Kubernetes cluster", function () {
     it("creates the cluster although the first preview does not know the kubeconfig", async () => {
         writeProgram(stack, program());
         assert.doesNotMatch(await run("pulumi up"), /not pinned|checks are skipped/);
-        assert.match((await recorded(stack, "kubernetes")).inputs.cluster, /^ca:/);
+        assert.match(await pinOf(stack), /^ca:/);
     });
 
     it("is reached by --stack, which leaves no kubeconfig behind", async () => {
@@ -120,6 +123,12 @@ describe("a program that also provides the Kubernetes cluster", function () {
         writeProgram(stack, program({ generation: 2, path: "/other", second: second("sessions") }));
         assert.match(await run("pulumi preview || exit 1", 1), /this stack is on the Kubernetes cluster/);
     });
+
+    it("destroys only one of two clusters with the manual's command", async () => {
+        await run(runbook("Destroy and recreate")[0]!);
+        assert.equal(await stack.kubectl("get", "statefulset", "-o", "name"), "statefulset.apps/sessions");
+        assert.equal(await recorded(stack, "etcd"), undefined);
+    });
 });
 
 describe("a YAML program with an explicit provider", () => {
@@ -153,13 +162,9 @@ describe("a YAML program with an explicit provider", () => {
         assert.match(await preview({}, ["orders", "users"]), /orders and users both have the name/);
     });
 
-    it("warns if only the provider understands its settings", async () => {
-        const [{ name }] = JSON.parse(fs.readFileSync(stack.kubeconfig, "utf8")).clusters;
-        assert.match(await preview({ cluster: name }), /preflight checks are skipped/);
-    });
-
     it("runs the checks through that provider", async () => {
         await stack.kubectl("create", "configmap", `${stack.name}-formation`);
-        assert.match(await preview({}), /this component is new, but .* exists already/);
+        const [{ name }] = JSON.parse(fs.readFileSync(stack.kubeconfig, "utf8")).clusters;
+        assert.match(await preview({ cluster: name }), /this component is new, but .* exists already/);
     });
 });

@@ -3,10 +3,12 @@ import assert from "node:assert/strict";
 import { spawn } from "child_process";
 import { once } from "events";
 import * as fs from "fs";
+import * as os from "os";
+import * as path from "path";
 
-import { locateConfigured, type Location } from "../../../cli/stack/location";
+import { locateConfigured, locateInState, type Location } from "../../../cli/stack/location";
 import { adaptCommands } from "../../../cli/stack/printed";
-import type { Stack } from "../../../cli/stack/stack";
+import { Stack } from "../../../cli/stack/stack";
 import { State, type Resource } from "../../../cli/stack/state";
 import { COMPONENT_TYPE, OWN_TARGETS, REFRESHING_UPDATE } from "../../../components/etcd-cluster/names";
 import { DESCRIPTION_FILE } from "../../../stacks/records";
@@ -49,7 +51,64 @@ describe("a stack's state", () => {
     });
 });
 
-describe("a stack whose pin a refused pulumi destroy has deleted", () => {
+describe("the kubeconfig of a stack's provider", () => {
+    const KUBECONFIG = { clusters: [{ name: "a" }], users: [{ user: { token: "t" } }] };
+    const SECRET = { "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270" };
+
+    function stateWith(name: string, kubeconfig: unknown): State {
+        const inputs = { kubeconfig } as Resource["inputs"];
+        const provider = resource("pulumi:providers:kubernetes", name, { id: "1", inputs });
+        const component = resource(COMPONENT_TYPE, "etcd", { inputs: { name: "db", namespace: "apps" } });
+        const owned = { parent: component.urn, provider: `${provider.urn}::1` };
+        return stateOf(provider, component, resource("kubernetes:core/v1:ConfigMap", "etcd-formation", owned));
+    }
+
+    const located = async (state: State) => (await locateInState(await Stack.select("dev"), state, {})).provider;
+
+    it("may be an object, also with a secret in it", async () => {
+        const withToken = (token: object) => ({ ...KUBECONFIG, users: [{ user: { token: { ...SECRET, ...token } } }] });
+        for (const kubeconfig of [KUBECONFIG, withToken({ plaintext: '"t"' })]) {
+            assert.equal((await located(stateWith("main", kubeconfig))).kubeconfig, JSON.stringify(KUBECONFIG));
+        }
+        assert.ok(stateWith("main", withToken({ ciphertext: "x" })).needsSecrets);
+    });
+
+    describe("from a Pulumi ESC environment", () => {
+        const { PATH } = process.env;
+        let directory: string;
+
+        /** Like Pulumi, this one computes the value only with --open or --show-secrets. */
+        function installPulumi(whenOpened: string): void {
+            const script = `#!/bin/sh
+case "$*" in
+    *--open* | *--show-secrets*) ${whenOpened} ;;
+    *) echo '{ "kubernetes:kubeconfig": { "value": "[unknown]" } }' ;;
+esac`;
+            fs.writeFileSync(path.join(directory, "pulumi"), script, { mode: 0o755 });
+        }
+
+        beforeEach(() => {
+            directory = fs.mkdtempSync(path.join(os.tmpdir(), "pulumi-"));
+            process.env.PATH = [directory, PATH].join(path.delimiter);
+        });
+        afterEach(() => {
+            process.env.PATH = PATH;
+            fs.rmSync(directory, { recursive: true });
+        });
+
+        it("is opened", async () => {
+            installPulumi(`echo '{ "kubernetes:kubeconfig": { "value": "/opened" } }'`);
+            assert.equal((await located(stateWith("default", "/recorded"))).kubeconfig, "/opened");
+        });
+
+        it("is that of the last update if the user may not open it", async () => {
+            installPulumi("exit 1");
+            assert.equal((await located(stateWith("default", "/recorded"))).kubeconfig, "/recorded");
+        });
+    });
+});
+
+describe("a stack of format 7 whose pin a refused pulumi destroy has deleted", () => {
     it("is still located by its recorded cluster state and provider", async () => {
         const place = { name: "db", namespace: "apps" };
         const provider = resource("pulumi:providers:kubernetes", "main", { id: "1", inputs: { context: "prod" } });

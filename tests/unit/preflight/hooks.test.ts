@@ -89,6 +89,14 @@ describe("the preflight checks", () => {
             });
         }
 
+        it("use a kubeconfig that is an object, and the provider's choice of a cluster in it", async () => {
+            const kubeconfig = JSON.parse(server.kubeconfig);
+            await assert.rejects(check({}, { provider: { kubeconfig } }), /namespace apps does not exist/);
+            kubeconfig.contexts[0].context.cluster = "missing";
+            const provider = { kubeconfig: JSON.stringify(kubeconfig), cluster: "stub" };
+            await assert.rejects(check({}, { provider }), /namespace apps does not exist/);
+        });
+
         it("warn if the cluster goes to default although the provider selects another one", async () => {
             server.answer = () => ({});
             const warnings = (namespace: string) =>
@@ -124,7 +132,7 @@ describe("the preflight checks", () => {
             await check({ preflightChecks: false });
             await check({ preflightChecks: pulumi.output(false) });
             await check({}, { provider: { renderYamlToDirectory: "rendered" } });
-            await check({}, { provider: { cluster: "another" } });
+            await check({}, { provider: { cluster: "missing" } });
             await check({}, { provider: { context: "nowhere" } });
             await check({}, { provider: { context: unknownOutput() }, preview: true });
             assert.deepEqual(lines(), []);

@@ -4,18 +4,11 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import * as pulumi from "@pulumi/pulumi";
 import { stringify } from "yaml";
 
-import {
-    clusterChangedError,
-    onClusterOfStack,
-    refusalOf,
-    unnamedContextError,
-    unnamedContextWarning,
-} from "../../../stacks/cluster-of-stack";
+import { wrongClusterError } from "../../../components/etcd-cluster/update/guards/kubernetes-cluster";
 import { targetOf } from "../../../components/etcd-cluster/util/kubernetes-target";
-import { mockEngine, settled } from "../../support/unit/mocks";
+import { unnamedContextError, unnamedContextWarning } from "../../../stacks/named-context";
 
 let directory: string;
 beforeEach(() => void (directory = fs.mkdtempSync(path.join(os.tmpdir(), "kubeconfig-"))));
@@ -69,6 +62,7 @@ describe("the cluster of a kubeconfig", () => {
             id({ ...A, server: "https://proxy.example/k8s/clusters/one" }),
             id({ ...A, server: "https://proxy.example/k8s/clusters/two" }),
         );
+        assert.equal(id({ server: "192.0.2.1:6443" }), "192.0.2.1:6443");
         assert.equal(id({ server: "https://public.example/" }), "public.example");
         assert.notEqual(id({ server: "https://public.example:1" }), id({ server: "https://public.example:2" }));
     });
@@ -102,57 +96,30 @@ describe("a stack", () => {
         assert.match(unnamedContextWarning({ ...target, context: "it's mine" }), /kubernetes:context 'it'\\''s mine'$/);
     });
 
-    it("stays on its cluster when the context changes, unless it names a context for the first time", () => {
-        const on = (cluster?: string) => ({ cluster });
-        assert.equal(clusterChangedError({}, on("ca:a"), target), undefined);
-        assert.equal(clusterChangedError(on("ca:a"), on("ca:a"), target), undefined);
-        assert.equal(clusterChangedError({ ...on("ca:b"), ambient: true }, on("ca:a"), target), undefined);
-        for (const recorded of [on("ca:b"), { ...on("ca:b"), ambient: true as const }]) {
-            const refused = clusterChangedError(recorded, { ...on("ca:a"), ambient: true }, target)!;
-            assert.match(
-                refused,
-                /nothing was changed: this stack is on the Kubernetes cluster ca:b, but context mine leads to ca:a/,
-            );
-            assert.match(refused, /\n {2}pulumi config set stack:kubernetesCluster ca:a\n/);
-        }
-        assert.match(clusterChangedError(on("ca:b"), on("ca:a"), target)!, /leads to ca:a/);
-        assert.match(clusterChangedError(on("ca:b"), on(), undefined)!, /the kubeconfig selects no cluster/);
-    });
+    const selected = { target, isExplicit: false, accepted: [] };
 
-    const config = (settings: Record<string, string>) => pulumi.runtime.setAllConfig(settings);
-    const create = async (settings: Record<string, string>) => {
-        const registered = mockEngine();
-        config(settings);
-        class Created extends pulumi.ComponentResource {
-            constructor(opts: pulumi.ComponentResourceOptions) {
-                super("test:index:Made", "made", {}, opts);
-            }
-        }
-        try {
-            onClusterOfStack((opts) => new Created(opts));
-            await settled();
-        } finally {
-            config({});
-        }
-        return registered.map(({ type, inputs }) => ({ type, inputs }));
-    };
-
-    it("records its cluster before it creates anything there", async () => {
-        const settings = { "kubernetes:kubeconfig": kubeconfig({ a: A }), "kubernetes:context": "a" };
-        const [record, other] = await create(settings);
-        assert.deepEqual(record!.inputs, { cluster: targetOf({ kubeconfig: kubeconfig({ a: A }) }, {})!.id });
-        assert.equal(other!.type, "test:index:Made");
-    });
-
-    it("refuses a cluster other than the one in stack:kubernetesCluster", async () => {
-        const settings = { "kubernetes:kubeconfig": kubeconfig({ a: A }), "stack:kubernetesCluster": "ca:other" };
-        const [record] = await create(settings);
-        assert.equal(record!.inputs.mismatch, "ca:other", "the hook runs only if an input changes");
-        const selected = { target, cluster: target.id, isExplicit: false, isUnknown: false };
-        assert.equal(refusalOf({ cluster: "ca:old" }, selected, target.id), undefined);
+    it("stays on the cluster that it has recorded", () => {
+        assert.equal(wrongClusterError("ca:a", selected, false), undefined);
+        assert.equal(wrongClusterError("none", selected, false), undefined);
         assert.match(
-            refusalOf({}, selected, "ca:other")!,
-            /stack:kubernetesCluster is ca:other, but the selected Kubernetes cluster is ca:.*pulumi config rm/,
+            wrongClusterError("ca:b", selected, true)!,
+            /nothing was changed: this stack is on the Kubernetes cluster ca:b, but context mine leads to ca:a/,
         );
+        assert.match(wrongClusterError("ca:b", { ...selected, target: undefined }, false)!, /selects no cluster/);
+    });
+
+    it("without a record stays on the cluster that has its objects", () => {
+        assert.equal(wrongClusterError(undefined, selected, true), undefined);
+        assert.match(wrongClusterError(undefined, selected, false)!, /leads to ca:a .* objects cannot be found/);
+    });
+
+    it("accepts the IDs in stack:kubernetesCluster, and keeps those of its other components", () => {
+        assert.match(
+            wrongClusterError("ca:b", { ...selected, accepted: ["ca:c"] }, true)!,
+            /\n {2}pulumi config set stack:kubernetesCluster ca:c,ca:a\n/,
+        );
+        for (const recorded of ["ca:b", undefined]) {
+            assert.equal(wrongClusterError(recorded, { ...selected, accepted: ["ca:c", "ca:a"] }, false), undefined);
+        }
     });
 });

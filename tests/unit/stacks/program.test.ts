@@ -7,12 +7,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { etcdStack, type EtcdStackSettings } from "../../../stacks";
 import { mockEngine, settled, warningsDuring } from "../../support/unit/mocks";
 
-const KUBECONFIG = JSON.stringify({
-    "current-context": "a",
-    contexts: [{ name: "a", context: { cluster: "a" } }],
-    clusters: [{ name: "a", cluster: { server: "https://a.example" } }],
-});
-
 /** The project is the checkout's, so its Pulumi.yaml declares the defaults. */
 async function deploy(config: Record<string, string>, program: () => unknown) {
     const registered = mockEngine();
@@ -34,13 +28,12 @@ const deployWith = (config: Record<string, string>, settings: EtcdStackSettings)
     deploy(config, () => etcdStack(settings));
 
 describe("etcdStack", () => {
-    it("combines the config with arguments that are Outputs, and adds no parent", async () => {
+    it("combines the config with arguments that are Outputs, and records their keys", async () => {
         const args = { namespace: pulumi.output("data"), replicas: undefined };
         const { find, replicas } = await deployWith({ "etcd:replicas": "5" }, { args });
         assert.equal(replicas, 5);
         assert.equal(find(":EtcdCluster").inputs.namespace, "data");
-        assert.equal(find(":EtcdCluster").options.parent, find(":KubernetesCluster").options.parent);
-        assert.deepEqual(find(":KubernetesCluster").inputs.argumentKeys, ["namespace"]);
+        assert.deepEqual(find(":EtcdCluster").inputs.configLayout, { argumentKeys: ["namespace"] });
     });
 
     it("reports a key that is set both ways together with a misspelled one", () =>
@@ -66,21 +59,6 @@ describe("etcdStack", () => {
         const { replicas, warnings } = await deployWith(config, { configNamespace: "db", ownKeys: ["version"] });
         assert.equal(replicas, 5);
         assert.deepEqual(warnings.match(/\S+ is ignored/g), ["etcd:replicas is ignored"]);
-    });
-
-    it("pins the cluster of a provider that a parent passes on", async () => {
-        const { find } = await deploy({}, () => {
-            const providers = [new k8s.Provider("main", { kubeconfig: pulumi.secret(KUBECONFIG) })];
-            etcdStack({}, { parent: new pulumi.ComponentResource("team:index:Data", "data", {}, { providers }) });
-        });
-        assert.deepEqual(find(":KubernetesCluster").wire, { cluster: "a.example" });
-    });
-
-    it("warns if it cannot pin the provider's cluster", async () => {
-        const { warnings } = await deploy({}, () =>
-            etcdStack({}, { provider: new k8s.Provider("main", { kubeconfig: "{}" }) }),
-        );
-        assert.match(warnings, /not pinned/);
     });
 });
 

@@ -6,7 +6,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { namesOf, RECORDED_STATE, RECOVER_FROM } from "../../names";
+import { BOOTSTRAP_PERMIT, namesOf, RECORDED_STATE, RECOVER_FROM } from "../../names";
 import { input, resolved, type Options } from "../../settings/options";
 import { annotationsOf, FORCED, metadata } from "../shared/metadata";
 import type { Permit } from "./bootstrap-permit";
@@ -15,7 +15,6 @@ import type { Permit } from "./bootstrap-permit";
 export const ACCEPT_VOLUMES = "etcd-cluster/accept-volumes";
 export const KEPT_VOLUMES = "etcd-cluster/kept-volumes";
 const BOOTSTRAP_SIZE = "etcd-cluster/size-at-formation";
-const BOOTSTRAP_PERMIT = "etcd-cluster/bootstrap-in";
 export const ETCD_MINOR = "etcd-cluster/etcd-minor";
 
 export function requestConfigMap(

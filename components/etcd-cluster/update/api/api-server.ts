@@ -51,9 +51,6 @@ export async function apiServerOf(settings: ProviderSettings, timeoutMs = TIMEOU
     const { kubeconfig = process.env.KUBECONFIG, context, cluster } = settings;
     const { AppsV1Api, AuthorizationV1Api, BatchV1Api, CoreV1Api, KubeConfig, KubernetesObjectApi } =
         await loadClientLibrary();
-    if (cluster !== undefined) {
-        throw new Error("kubernetes:cluster is set, which only the provider supports");
-    }
     const config = new KubeConfig();
     if (!kubeconfig) {
         config.loadFromDefault();
@@ -69,6 +66,7 @@ export async function apiServerOf(settings: ProviderSettings, timeoutMs = TIMEOU
     if (context !== undefined) {
         config.setCurrentContext(context);
     }
+    config.contexts = config.contexts.map((each) => ({ ...each, cluster: cluster ?? each.cluster }));
     config.clusters = config.clusters.map((each) => ({ ...each, proxyUrl: each.proxyUrl ?? proxyFor(each.server) }));
     const authenticate = config.applySecurityAuthentication.bind(config);
     // Every request passes through authentication, so the timeout is set there.

@@ -6,18 +6,21 @@ import { quoted } from "../../util/quoted";
 import type { ApiServer, ObjectReference } from "./api-server";
 import type { ProviderSettings } from "./provider-settings";
 
+export const fullStackName = (): string => `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
+
 /**
  * How a printed kubectl command starts, so that it reaches the provider's cluster whatever the shell selects. kubectl cannot read a
  * kubeconfig that only the stack has. Undefined settings are unknown ones.
  */
 export function kubectlFor(settings: ProviderSettings | undefined, namespace?: string): string {
-    const { kubeconfig, context } = settings ?? {};
+    const { kubeconfig, context, cluster } = settings ?? {};
     const inNamespace = namespace ? ` -n ${namespace}` : "";
     if (settings === undefined || isInline(kubeconfig ?? "")) {
-        const stack = `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
-        return `etcd-cluster kubectl --stack ${quoted(stack)} --${inNamespace}`;
+        return `etcd-cluster kubectl --stack ${quoted(fullStackName())} --${inNamespace}`;
     }
-    const flags = [kubeconfig && ` --kubeconfig ${quoted(kubeconfig)}`, context && ` --context ${quoted(context)}`];
+    const flags = Object.entries({ kubeconfig, context, cluster }).map(
+        ([flag, value]) => value && ` --${flag} ${quoted(value)}`,
+    );
     return `kubectl${flags.join("")}${inNamespace}`;
 }
 

@@ -25,7 +25,7 @@ export async function connectFor(options: Options, component: pulumi.Resource): 
 }
 
 const SKIPPED_CHECKS =
-    "the preflight checks are skipped, because the program cannot connect with the Kubernetes provider's settings. Nothing checks for a second owner, for kept volumes, or that the old members have left before joinExisting is removed. Select the cluster with only kubeconfig and context, or set preflightChecks to false to accept this.";
+    "the preflight checks are skipped, because the program cannot connect with the Kubernetes provider's settings. Nothing checks for a second owner, for kept volumes, or that the old members have left before joinExisting is removed. Check its kubeconfig and context, or set preflightChecks to false to accept this.";
 
 const warned = new WeakSet<pulumi.Resource>();
 

@@ -1,7 +1,7 @@
 /** Finds out which Kubernetes cluster a provider talks to. */
 import * as pulumi from "@pulumi/pulumi";
 
-import { expandHome, type ProviderSettings } from "../../util/kubeconfig";
+import { expandHome, settingText, type ProviderSettings } from "../../util/kubeconfig";
 import { rawInput } from "../../util/sdk-internals";
 
 export type { ProviderSettings };
@@ -47,7 +47,7 @@ export async function warnIfRendering(component: pulumi.Resource): Promise<void>
 /** A mere reference to a provider has no inputs. */
 async function inputsOf(provider: pulumi.ProviderResource): Promise<Values | undefined> {
     const values = await Promise.all(KEYS.map((key) => rawInput(provider, key)));
-    return "kubeconfig" in provider && values.every((value) => value === undefined || typeof value === "string")
-        ? Object.fromEntries(KEYS.map((key, index) => [key, values[index]]))
+    return "kubeconfig" in provider && !pulumi.containsUnknowns(values)
+        ? Object.fromEntries(KEYS.map((key, index) => [key, settingText(values[index])]))
         : undefined;
 }

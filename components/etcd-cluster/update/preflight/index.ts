@@ -19,6 +19,7 @@ import { providerValuesOf } from "../api/provider-settings";
 import { withHooks, type Extension, type Hooks } from "../engine/extension";
 import { hasTemplateOf, ownManifest } from "../engine/own-objects";
 import { checkAdmission } from "./admission";
+import { warnOfDrift } from "./drift";
 import { explainFailure } from "./failed-job";
 import { findKeptVolumes, KEPT_KEYS } from "./kept-volumes";
 import { reportIgnoredRestart } from "./kubectl-rollout";
@@ -30,7 +31,11 @@ import { raisedRequestsWarning } from "./raised-requests";
 import { watchJob } from "./refused-job";
 import { refuseDeletedJob, refuseSecondClusterState, refuseSecondStatefulSet } from "./replacement";
 import { refuseSameName } from "./same-name";
+import { checkScaling } from "./scaling";
 import { warnOfUnknownFields } from "./unknown-fields";
+
+/** Pulumi replaces a Job or a Secret whose content changes, and the preview shows that. */
+const UPDATED_IN_PLACE = /^kubernetes:(?!.*:(Job|Secret)$)/;
 
 /** `context` is available once the component has been constructed, which is before any hook runs. */
 export function preflight(name: string, context: () => Context): Extension {
@@ -107,9 +112,9 @@ export function preflight(name: string, context: () => Context): Extension {
             await refuseWithoutPvcDeletion(api, names().statefulSet, found!);
         }
     });
-    const clusterState = onOwn<V1ConfigMap>("cluster-state", true, async (next) => {
+    const clusterState = onOwn<V1ConfigMap>("cluster-state", true, async (next, { urn }) => {
         if (!(await isNew())) {
-            await withRedactedError(refuseSecondClusterState(connect, next, names()), context().secrets);
+            await withRedactedError(refuseSecondClusterState(connect, next, names(), urn), context().secrets);
         }
     });
     const admission = onOwn<V1StatefulSet>("admission", true, async (next, { oldInputs }) => {
@@ -121,6 +126,23 @@ export function preflight(name: string, context: () => Context): Extension {
     const replacement = onOwn<V1StatefulSet>("replacement", true, async (next) => {
         if (!(await isNew())) {
             await withRedactedError(refuseSecondStatefulSet(connect, next), context().secrets);
+        }
+    });
+    // The new inputs may be unknown in a preview, but the size never is.
+    const scaling = hook("scaling", true, async ({ oldInputs }) => {
+        const { options, secrets } = context();
+        const { metadata, spec } = (await known<V1StatefulSet>(oldInputs)) ?? {};
+        const api = metadata?.name === names().statefulSet ? await connect() : undefined;
+        if (api) {
+            const place = { name: metadata!.name!, namespace: metadata!.namespace! };
+            const resize = { ...place, recorded: spec!.replicas!, desired: options.replicas };
+            await withRedactedError(checkScaling(api, resize), secrets);
+        }
+    });
+    const drift = hook("drift", true, async (args) => {
+        const api = await connect();
+        if (api) {
+            await warnOfDrift(api, args, await context().secrets);
         }
     });
     const restart = onOwn<V1StatefulSet>("restart", false, async (next, { oldInputs }) => {
@@ -160,7 +182,7 @@ export function preflight(name: string, context: () => Context): Extension {
     const byType: Record<string, Hooks> = {
         "kubernetes:apps/v1:StatefulSet": {
             beforeCreate: [replacement, spelling, admission],
-            beforeUpdate: [restart, spelling, admission],
+            beforeUpdate: [scaling, restart, spelling, admission],
             afterCreate: [afterwards],
             afterUpdate: [afterwards],
         },
@@ -179,6 +201,10 @@ export function preflight(name: string, context: () => Context): Extension {
               : undefined;
     return {
         hooks: { beforeCreate: [owner, keptVolumes, namespace], beforeUpdate: [oldMembers] },
-        forChild: ({ name: child, type, opts }) => withHooks(opts, byName(child, type) ?? byType[type]),
+        forChild: ({ name: child, type, opts }) =>
+            withHooks(
+                UPDATED_IN_PLACE.test(type) ? withHooks(opts, { beforeUpdate: [drift] }) : opts,
+                byName(child, type) ?? byType[type],
+            ),
     };
 }

@@ -8,6 +8,10 @@ import { OWNER, selectorOf, type Names } from "../../names";
 import { redacted } from "../../util/redact";
 import { rejectionOf, tryRequest, type ApiServer } from "../api/api-server";
 import { kubectlFor } from "../api/commands";
+import { wayBack } from "./lost-state";
+
+const DESTROYED_ELSEWHERE =
+    "If this stack has created it, pulumi destroy has run against another Kubernetes cluster. That dropped it from the state, and deleted any objects of the same names there.";
 
 const OTHER_STACK = [
     "If another stack manages it, choose another name or namespace, or move it here with pulumi state move.",
@@ -45,8 +49,10 @@ export async function refuseSecondOwner(
             ? !live.data && !set && `configmap ${names.clusterState}`
             : owner === urn &&
               `statefulset ${names.statefulSet} --cascade=orphan && ${kubectl} delete pod -l ${selectorOf(names.statefulSet)}`;
+        const wasDestroyedElsewhere = live?.data !== undefined && (owner ?? urn) === urn;
         const lines = [
             `refused, nothing was changed: this component is new, but ${cluster} exists already.`,
+            ...(wasDestroyedElsewhere ? [DESTROYED_ELSEWHERE, ...wayBack(live.metadata!.uid!)] : []),
             ...remedy(owner, urn),
             ...(leftover !== false
                 ? [

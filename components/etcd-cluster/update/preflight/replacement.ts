@@ -11,6 +11,7 @@ import { known } from "../../util/awaiting";
 import { rejectionOf, tryRequest, type Connect } from "../api/api-server";
 import { kubectlFor, leftoverError } from "../api/commands";
 import { connectFor, hasEngine } from "../api/connect";
+import { isInState, refreshedElsewhereError } from "./lost-state";
 
 type Named = { name: string; namespace: string };
 const named = ({ metadata }: V1ConfigMap | V1Job | V1StatefulSet): Named => ({
@@ -19,7 +20,12 @@ const named = ({ metadata }: V1ConfigMap | V1Job | V1StatefulSet): Named => ({
 });
 
 /** Refuses to create a cluster-state ConfigMap that exists. Every other object waits for that ConfigMap. */
-export async function refuseSecondClusterState(connect: Connect, next: V1ConfigMap, names: Names): Promise<void> {
+export async function refuseSecondClusterState(
+    connect: Connect,
+    next: V1ConfigMap,
+    names: Names,
+    urn: string,
+): Promise<void> {
     const api = await connect();
     const metadata = named(next);
     const live = api && (await tryRequest(api.core.readNamespacedConfigMap(metadata)));
@@ -35,6 +41,10 @@ export async function refuseSecondClusterState(connect: Connect, next: V1ConfigM
     const recorded = (await tryRequest(request))?.metadata?.annotations?.[RECORDED_STATE];
     if (recorded !== undefined && recorded !== live.metadata!.uid) {
         throw leftoverError(api, leftover, "This creates it again, and the members fill it in:");
+    }
+    if ((await isInState(urn)) === false) {
+        const cluster = `${names.statefulSet} in namespace ${metadata.namespace}`;
+        throw new Error(refreshedElsewhereError(cluster, live.metadata!.uid!));
     }
     throw new Error(
         [

@@ -1,6 +1,7 @@
 // Provider settings, under the official provider's names. They come from the program, the stack configuration or the
 // environment, as strings (JSON for other types). Unsupported settings are rejected.
 import { KubeConfig } from "@kubernetes/client-node";
+import { settingText } from "../../../../components/etcd-cluster/util/kubeconfig";
 import { readKubeconfig, targetOf } from "../../../../components/etcd-cluster/util/kubernetes-target";
 import type { Failure } from "../shared/provider";
 import { type Properties, reveal, Unknown } from "../shared/values";
@@ -53,7 +54,7 @@ export function parseSettings(config: Properties): Settings {
     const plain = reveal(config) as Properties;
     const text = (name: string): string | undefined => {
         const value = plain[name];
-        return value === undefined || value instanceof Unknown || value === "" ? undefined : String(value);
+        return value instanceof Unknown ? undefined : settingText(value) || undefined;
     };
     const flags = Object.entries(FLAGS).map(([key, [name, variable]]) => {
         return [key, (text(name) ?? process.env[variable]) === "true"] as const;

@@ -1,0 +1,71 @@
+/** Guards an update of the StatefulSet's size. Pulumi's preview compares it with the state, and does not see a `kubectl scale`. */
+import type { V1Pod, V1StatefulSet } from "@kubernetes/client-node";
+import * as pulumi from "@pulumi/pulumi";
+
+import { ordinalsOf } from "../../names";
+import { membersOf, tryRequest, type ApiServer } from "../api/api-server";
+import { kubectlFor } from "../api/commands";
+
+export interface Resize {
+    name: string;
+    namespace: string;
+    /** The size in the stack's state. */
+    recorded: number;
+    desired: number;
+}
+
+/** After an interrupted update, the live size differs from the state too, but Pulumi has set it. */
+const isSizedByPulumi = ({ metadata }: V1StatefulSet): boolean =>
+    (metadata?.managedFields ?? []).some(
+        ({ manager, fieldsV1 }) =>
+            manager?.startsWith("pulumi-kubernetes") && fieldsV1?.["f:spec"]?.["f:replicas"] !== undefined,
+    );
+
+const isReady = ({ metadata, status }: V1Pod): boolean =>
+    !metadata?.deletionTimestamp &&
+    (status?.conditions ?? []).some((each) => each.type === "Ready" && each.status === "True");
+
+/** Refuses a change of size that the preview does not show, or that would end the quorum. Names the members that leave. */
+export async function checkScaling(api: ApiServer, resize: Resize): Promise<void> {
+    const { name, namespace, recorded, desired } = resize;
+    const set = await tryRequest(api.apps.readNamespacedStatefulSet({ name, namespace }));
+    const live = set?.spec?.replicas;
+    if (live === undefined || live === desired) {
+        return;
+    }
+    if (live !== recorded && !isSizedByPulumi(set!)) {
+        throw new Error(scaledOutsideError(api, resize, live));
+    }
+    if (live > desired) {
+        const pods = ordinalsOf(live).map((ordinal) => `${name}-${ordinal}`);
+        await refuseLossOfQuorum(api, resize, pods.slice(0, desired));
+        await pulumi.log.info(
+            `this update scales ${name} from ${live} to ${desired}, and removes ${pods.slice(desired).join(", ")}. The PVCs are kept.`,
+        );
+    }
+}
+
+function scaledOutsideError(api: ApiServer, { name, namespace, recorded, desired }: Resize, live: number): string {
+    const keep = [
+        `To keep ${live}, run this. With new EtcdCluster, replicas is an argument. You can change it afterwards.`,
+        `  pulumi config set replicas ${live} && pulumi up`,
+    ];
+    return [
+        `refused, no member was changed: the StatefulSet ${name} was scaled from ${recorded} to ${live} outside Pulumi. This update would scale it from ${live} to ${desired}, which its preview does not show.`,
+        ...(live > 0 ? keep : []),
+        `To go back to ${recorded} first:`,
+        `  ${kubectlFor(api, namespace)} scale statefulset ${name} --replicas=${recorded} && pulumi up`,
+    ].join("\n");
+}
+
+/** A Ready member has a leader, so the current members have a quorum. Without one, a smaller size stops nothing that serves. */
+async function refuseLossOfQuorum(api: ApiServer, { name, namespace }: Resize, remaining: string[]): Promise<void> {
+    const pods = (await tryRequest(membersOf(api.core, namespace, name))) ?? [];
+    const ready = pods.filter(isReady).map(({ metadata }) => metadata!.name);
+    const unready = remaining.filter((pod) => !ready.includes(pod));
+    if (ready.length > 0 && unready.length >= remaining.length / 2) {
+        throw new Error(
+            `refused, no member was changed: with replicas ${remaining.length}, etcd would have no quorum, because these remaining members are not Ready: ${unready.join(", ")}. Repair them first, and run pulumi up again. To see how: etcd-cluster doctor -n ${namespace} --name ${name}`,
+        );
+    }
+}
