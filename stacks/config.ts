@@ -20,9 +20,8 @@ export function clusterArgs(config = new pulumi.Config(), ownKeys: string[] = []
     const keys = [...new Set([...SETTINGS.keys(), ...set])];
     // Secrets are read as plain values so that they can be validated. The component marks them as secret again.
     const texts = keys.map((key) => [key, pulumi.runtime.getConfig(`${prefix}${key}`)] as const);
-    const args = argsOfConfig(Object.fromEntries(texts));
-    warnAboutConfig(config.name, args, ownKeys);
-    return args;
+    warnAboutConfig(config.name, ownKeys);
+    return argsOfConfig(Object.fromEntries(texts));
 }
 
 /** `texts` has the value of each key as the engine passes it. */

@@ -2,9 +2,10 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../components";
-import { COMPONENT_TYPE } from "../components/etcd-cluster/for-stacks";
+import { COMPONENT_TYPE, withHooks } from "../components/etcd-cluster/for-stacks";
 import { givenArguments, mergeArguments } from "./arguments";
 import { clusterArgs } from "./config";
+import { conversionGuard, readConversions } from "./conversion-guard";
 import { describeAndExit } from "./describe";
 import { warnIfUnhealthy } from "./health";
 import { withNamedContext } from "./named-context";
@@ -45,6 +46,7 @@ export function etcdStack(settings: EtcdStackSettings = {}, opts: pulumi.Compone
     const config = new pulumi.Config(configNamespace);
     const given = givenArguments(args);
     const configured = clusterArgs(config, ownKeys);
+    const conversions = readConversions(config.name, configured);
     const argumentKeys = Object.keys(given).sort();
     const layout: ConfigLayout = { configNamespace, ...(argumentKeys.length > 0 && { argumentKeys }) };
 
@@ -53,19 +55,18 @@ export function etcdStack(settings: EtcdStackSettings = {}, opts: pulumi.Compone
         return withOutputs(describeAndExit(descriptionFile, layout, { ...configured, ...given }, opts));
     }
     const merged = mergeArguments(config.name, configured, given, ownKeys);
-    const cluster = withNamedContext((all) => new EtcdCluster(RESOURCE_NAME, merged, all), withLayout(opts, layout));
+    const guard = conversionGuard(conversions);
+    const guarded = withInputs(withHooks(opts, guard.hooks), { configLayout: layout, ...guard.inputs });
+    const cluster = withNamedContext((all) => new EtcdCluster(RESOURCE_NAME, merged, all), guarded);
     warnIfUnhealthy(cluster);
     return withOutputs(cluster);
 }
 
-/** Records the layout in the component's inputs, where `etcd-cluster` reads it. */
-function withLayout(
-    opts: pulumi.ComponentResourceOptions,
-    configLayout: ConfigLayout,
-): pulumi.ComponentResourceOptions {
+/** Adds to the component's recorded inputs, which `etcd-cluster` and the hooks of the next update read. */
+function withInputs(opts: pulumi.ComponentResourceOptions, inputs: pulumi.Inputs): pulumi.ComponentResourceOptions {
     const record: pulumi.ResourceTransformation = (resource) =>
         resource.type === COMPONENT_TYPE && resource.name === RESOURCE_NAME
-            ? { props: { ...resource.props, configLayout }, opts: resource.opts }
+            ? { props: { ...resource.props, ...inputs }, opts: resource.opts }
             : undefined;
     return { ...opts, transformations: [...(opts.transformations ?? []), record] };
 }

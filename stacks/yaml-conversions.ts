@@ -1,44 +1,64 @@
-/**
- * Finds text that YAML has changed by reading it as a number, boolean or date: 0123 becomes 83, and 1.10 becomes 1.1. That is only a
- * warning, because a running cluster may depend on the converted value.
- */
-import { isMap, isScalar, isSeq, parseDocument, Scalar } from "yaml";
+/** Finds text that YAML has changed by reading it as a number, boolean or date: 0123 becomes 83, and 1.10 becomes 1.1. */
+import { isAlias, isMap, isScalar, isSeq, parseDocument, Scalar, type Document, type Pair } from "yaml";
 
 import type { EtcdClusterArgs } from "../components";
 import { EACH_SETTING } from "../components/etcd-cluster/for-stacks";
 
+export interface Conversion {
+    where: string;
+    written: string;
+    read: string;
+    isSecret?: boolean;
+}
+
 /** `source` is the stack's configuration file, and `args` are the normalized arguments. */
-export function conversionWarnings(source: string, namespace: string, args: EtcdClusterArgs): string[] {
+export function findConversions(source: string, namespace: string, args: EtcdClusterArgs): Conversion[] {
     // With this schema, every scalar keeps its text.
     const document = parseDocument(source, { schema: "failsafe" });
     return EACH_SETTING.flatMap(([key, { secret }]) => {
         const node = document.getIn(["config", `${namespace}:${key}`], true) ?? document.getIn(["config", key], true);
-        return conversionsIn(node, args[key], key).map(({ where, written, read }) =>
-            secret
-                ? `${where} has no quotes, so YAML changed it. Set it with pulumi config set --secret. A running cluster has the changed value: see pulumi stack output rootPassword --show-secrets.`
-                : `${where}: YAML reads the unquoted ${written} as ${read}. Quote the value: "${written}", or "${read}" to keep what a running cluster has.`,
-        );
+        return conversionsIn(document, node, args[key], key).map((found) => ({ ...found, isSecret: secret }));
     });
 }
 
-interface Conversion {
-    where: string;
-    written: string;
-    read: string;
-}
+export const describeConversion = ({ where, written, read, isSecret }: Conversion): string =>
+    isSecret
+        ? `${where} has no quotes, so YAML changed it. Set it with pulumi config set --secret ${where}. If the cluster runs with the changed value, keep that: see pulumi stack output rootPassword --show-secrets.`
+        : `${where}: YAML reads the unquoted ${written} as ${read}. Quote it: "${written}", or "${read}" if the cluster runs with that.`;
 
-function conversionsIn(node: unknown, value: unknown, where: string): Conversion[] {
-    const partAt = (step: unknown): unknown => (value as Record<string, unknown> | undefined)?.[String(step)];
+type Parts = Record<string, unknown> | undefined;
+
+function conversionsIn(document: Document, node: unknown, value: unknown, where: string): Conversion[] {
+    if (isAlias(node)) {
+        return value === undefined ? [] : conversionsIn(document, node.resolve(document), value, where);
+    }
     if (isMap(node)) {
         // 0.50 and 0.5 are the same quantity.
         const entries = /\.(requests|limits)$/.test(where) ? [] : node.items;
-        return entries.flatMap(({ key, value: part }) => conversionsIn(part, partAt(key), `${where}.${String(key)}`));
+        return entries.flatMap((entry) => conversionsInEntry(document, entry, value as Parts, where));
     }
     if (isSeq(node)) {
-        return node.items.flatMap((item, index) => conversionsIn(item, partAt(index), `${where}[${index}]`));
+        return node.items.flatMap((item, index) =>
+            conversionsIn(document, item, (value as Parts)?.[index], `${where}[${index}]`),
+        );
     }
     // A single value may have become a list.
-    const read: unknown = Array.isArray(value) ? value[0] : value;
+    return conversionOf(node, Array.isArray(value) ? value[0] : value, where);
+}
+
+/** YAML converts a map's keys too, such as the name of a client. */
+function conversionsInEntry(document: Document, { key, value }: Pair, map: Parts, where: string): Conversion[] {
+    const name = String(key);
+    if (name === "<<") {
+        return conversionsIn(document, value, map, where);
+    }
+    return [
+        ...Object.keys(map ?? {}).flatMap((read) => (map?.[name] === undefined ? conversionOf(key, read, where) : [])),
+        ...conversionsIn(document, value, map?.[name], `${where}.${name}`),
+    ];
+}
+
+function conversionOf(node: unknown, read: unknown, where: string): Conversion[] {
     const written = isScalar(node) && node.type === Scalar.PLAIN ? String(node.value) : undefined;
     return written !== undefined && typeof read === "string" && isConversion(written, read)
         ? [{ where, written, read }]
@@ -47,11 +67,10 @@ function conversionsIn(node: unknown, value: unknown, where: string): Conversion
 
 /** Whether YAML reads `written` as `read`. The two may be unrelated if `--config-file` names another file. */
 function isConversion(written: string, read: string): boolean {
-    const digits = written.replaceAll("_", "");
-    const isNumber =
-        /^[-+.\d]/.test(written) &&
-        [Number(digits), parseInt(/^[-+]?0\d+$/.exec(digits)?.[0] ?? "", 8)].some((each) => each === Number(read));
+    const digits = written.replace(/^[-+]|_/g, "");
+    const octal = /^0[0-7]+$/.test(digits) ? parseInt(digits, 8) : NaN;
+    const isNumber = /^\.?\d/.test(digits) && [Number(digits), octal].some((each) => each === Math.abs(Number(read)));
     const isBoolean = /^(true|false)$/.test(read) && read === written.toLowerCase();
-    const isDate = /^\d{4}-\d\d-\d\d/.test(written) && read.startsWith(`${written.slice(0, 10)} `);
+    const isDate = /^\d{4}-\d\d?-\d\d?/.test(written) && /^\d{4}-\d\d-\d\d \d\d:\d\d:/.test(read);
     return read !== written && (isNumber || isBoolean || isDate);
 }

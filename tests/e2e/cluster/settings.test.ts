@@ -1,5 +1,4 @@
-// A stack's configuration file as people write it, through the real CLI. The preview ends at validation, so the test uses no
-// Kubernetes cluster.
+// A stack's configuration file as people write it, through the real CLI.
 import assert from "node:assert/strict";
 import { spawnSync } from "child_process";
 import * as fs from "fs";
@@ -8,6 +7,7 @@ import * as path from "path";
 
 import { CHECKOUT } from "../../../tools/support/paths";
 import { PLUGINS } from "../../support/e2e/engine";
+import { EtcdStack } from "../../support/e2e/stack";
 
 const CONFIG = `config:
   etcd:clientNamespaces: apps
@@ -73,11 +73,41 @@ describe("a stack's configuration file", () => {
             'replicas is "three"; allowed: an integer from 1 to 9',
             'clientNamespaces is ["apps"]. It would block the external clients of a NodePort Service.',
             "warning: pulumi-etcd:tls is ignored, because settings have the prefix etcd. Rename it to etcd:tls",
-            'warning: initialClusterToken: YAML reads the unquoted 0123 as 83. Quote the value: "0123"',
-            'warning: podLabels.release: YAML reads the unquoted 1.10 as 1.1. Quote the value: "1.10"',
+            'warning: initialClusterToken: YAML reads the unquoted 0123 as 83. Quote it: "0123"',
+            'warning: podLabels.release: YAML reads the unquoted 1.10 as 1.1. Quote it: "1.10"',
         ]) {
             assert.ok(text.includes(expected), `${expected}\n${text}`);
         }
         assert.doesNotMatch(text, /podLabels\.quoted/);
     });
+});
+
+describe("a value that YAML converts", () => {
+    it("is refused when it is new, and stays when it is in effect", () =>
+        EtcdStack.with({ replicas: 1 }, async (stack) => {
+            const file = stack.environment.PULUMI_OPTION_CONFIG_FILE!;
+            const config = fs.readFileSync(file, "utf8");
+            const write = (...lines: string[]) =>
+                fs.writeFileSync(file, config + lines.map((line) => `  etcd:${line}\n`).join(""));
+
+            write("rootPassword: 012345670123");
+            const first = await stack.up();
+            assert.match(first.text, /refused, nothing was changed:\s+rootPassword has no quotes/);
+            assert.equal(await stack.kubectl("get", "statefulsets,secrets", "--output=name"), "");
+
+            write('rootPassword: "1402433619"');
+            await stack.upped();
+            // Earlier formats have no record, and accepted the unquoted password.
+            const state = JSON.parse(await stack.exported(), (key, value: unknown) =>
+                key === "yamlConversions" ? undefined : value,
+            ) as object;
+            await stack.imported(JSON.stringify(state));
+            write("rootPassword: 012345670123");
+            await stack.upped();
+            assert.doesNotMatch(await stack.exported(), /1402433619/);
+
+            write("rootPassword: 012345670123", "podLabels: { release: 1.10 }");
+            const { text } = await stack.preview();
+            assert.match(text, /refused, nothing was changed:\s+podLabels\.release: YAML reads the unquoted 1\.10/);
+        }));
 });

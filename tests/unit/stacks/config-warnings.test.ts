@@ -1,10 +1,15 @@
 // Warnings about configuration that does not reach the component as written. tests/e2e/cluster/settings.test.ts uses the real CLI.
 import assert from "node:assert/strict";
 
-import { prefixWarnings } from "../../../stacks/config-warnings";
-import { conversionWarnings } from "../../../stacks/yaml-conversions";
+import * as pulumi from "@pulumi/pulumi";
 
-const warningsOf = (line: string, args: object): string[] => conversionWarnings(`config:\n  ${line}\n`, "etcd", args);
+import { prefixWarnings } from "../../../stacks/config-warnings";
+import { conversionGuard } from "../../../stacks/conversion-guard";
+import { describeConversion, findConversions } from "../../../stacks/yaml-conversions";
+import { mockEngine } from "../../support/unit/mocks";
+
+const conversionsOf = (line: string, args: object) => findConversions(`config:\n  ${line}\n`, "etcd", args);
+const warningsOf = (line: string, args: object): string[] => conversionsOf(line, args).map(describeConversion);
 
 describe("configuration warnings", () => {
     it("name the right key for a wrong prefix, unless the project has that name", () => {
@@ -22,6 +27,11 @@ describe("configuration warnings", () => {
             ["etcd:clientNamespaces: 007", { clientNamespaces: ["7"] }, "clientNamespaces"],
             ["etcd:tolerations: [{ value: True }]", { tolerations: [{ value: "true" }] }, "tolerations[0].value"],
             ["etcd:podLabels: { a: 0x1F }", { podLabels: { a: "31" } }, "podLabels.a"],
+            ["etcd:podAnnotations: { a: -0x1F }", { podAnnotations: { a: "-31" } }, "podAnnotations.a"],
+            ["etcd:restartTrigger: 2026-1-2", { restartTrigger: "2026-01-02 00:00:00 +0000 UTC" }, "restartTrigger"],
+            ["etcd:clients: { 0123: { admin: true } }", { clients: { 83: { admin: true } } }, "clients"],
+            ["mine: &a 0123\n  etcd:podLabels: { a: *a }", { podLabels: { a: "83" } }, "podLabels.a"],
+            ["mine: &a { a: 1.10 }\n  etcd:podLabels: { <<: *a }", { podLabels: { a: "1.1" } }, "podLabels.a"],
         ];
         for (const [line, args, where] of rows) {
             assert.deepEqual(
@@ -48,5 +58,36 @@ describe("configuration warnings", () => {
     it("do not show a password", () => {
         const [warning] = warningsOf("etcd:rootPassword: 0987654321", { rootPassword: "987654321" });
         assert.match(warning!, /^rootPassword has no quotes\D*$/);
+    });
+});
+
+describe("a value that YAML converted", () => {
+    const label = conversionsOf("etcd:podLabels: { a: 0123 }", { podLabels: { a: "83" } });
+    const password = conversionsOf("etcd:rootPassword: 0987654321", { rootPassword: "987654321" });
+
+    before(() => void mockEngine());
+
+    /** Runs the hook as the engine does. Without `oldInputs`, the cluster is new. */
+    async function update(conversions: typeof label, oldInputs?: object): Promise<void> {
+        const [hook] = conversionGuard(conversions).hooks[oldInputs ? "beforeUpdate" : "beforeCreate"];
+        await hook!.callback({ oldInputs } as pulumi.ResourceHookArgs);
+    }
+
+    it("is refused in a new stack, and when it is added or changed", async () => {
+        const refusal = /refused, nothing was changed:\n {2}podLabels\.a: .* Quote it: "0123"/;
+        const other = conversionsOf("etcd:podLabels: { a: 0124 }", { podLabels: { a: "84" } });
+        await assert.rejects(update(label), refusal);
+        await assert.rejects(update(label, conversionGuard([]).inputs), refusal);
+        await assert.rejects(update(label, conversionGuard(other).inputs), refusal);
+    });
+
+    it("stays if it is in effect, also in a stack from before the guard", async () => {
+        await assert.doesNotReject(update(label, {}));
+        await assert.doesNotReject(update(label, conversionGuard(label).inputs));
+        await assert.doesNotReject(update(password, conversionGuard(password).inputs));
+    });
+
+    it("is recorded as a secret if it is a password", async () => {
+        assert.equal(await pulumi.isSecret(pulumi.output(conversionGuard(password).inputs.yamlConversions)), true);
     });
 });

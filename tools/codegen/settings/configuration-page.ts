@@ -21,8 +21,8 @@ The [component](docs/component.md) takes the same keys. In a clone of the reposi
 Common spellings work, such as \`nodeport\`, \`yes\`, \`5GiB\`, \`2 hours\`, \`apps,web\` for a list, and \`ETCD_LOG_LEVEL\` for a flag.
 Passwords, tokens, annotation values and etcd keys are never rewritten, and in \`pod\` only types are converted.
 
-In a stack's YAML file, quote text that looks like a number or a date: YAML reads \`0123\` as \`83\`. The preview warns about that,
-but only until \`pulumi config set\` rewrites the file.
+In a stack's YAML file, quote text that looks like a number or a date: YAML reads \`0123\` as \`83\`. The preview refuses such a value, unless it is already in effect.
+Pulumi itself writes the converted value into the file at the next \`pulumi config set\`, and the original is then lost.
 
 In the column "A change", **restarts** means that the members restart one at a time, and **in place** means that none restarts.`;
 
