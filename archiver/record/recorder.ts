@@ -1,4 +1,5 @@
 /** Watches the cluster through one member at a time, and decides which history its revisions belong to. */
+import * as fs from "fs";
 import { setTimeout as sleep } from "timers/promises";
 
 import { loginsPath, newHistory, REASONS, type Reason } from "../catalogue/histories";
@@ -9,6 +10,9 @@ import type { Connection } from "../etcd/connection";
 import { fetchAuthRevision, LOGINS_INTERVAL, readLogins } from "../etcd/logins";
 import { connect } from "../etcd/members";
 import { decodeEvent } from "../etcd/messages";
+import { call } from "../store/client";
+import { inDirectory } from "../store/scripts";
+import { StoreError } from "../store/wire";
 import { log, errorMessage, SECOND, Timer, LastError } from "../support";
 import { Backlog } from "./backlog";
 import { Clock } from "./clock";
@@ -17,6 +21,8 @@ import { Compacted, TooFarBehind, Watch } from "./watch";
 import { Writer } from "./writer";
 
 const LOOKUP_TIMEOUT = 10 * SECOND;
+/** The pause after another cluster was found to write to the directory. Only a person can change that. */
+const SHARED_PAUSE = 10 * SECOND;
 
 export class Recorder {
     readonly outbox = new Outbox();
@@ -75,7 +81,8 @@ export class Recorder {
                 await this.record(etcd);
             } catch (error) {
                 this.lastError.report(error);
-                await sleep(etcd ? 0 : SECOND);
+                const isShared = error instanceof StoreError && error.code === "shared";
+                await sleep(isShared ? SHARED_PAUSE : etcd ? 0 : SECOND);
             }
             etcd?.close();
             this.etcd = undefined;
@@ -143,6 +150,7 @@ export class Recorder {
             await this.writer?.seal();
             this.gap = undefined;
             this.mustSkip = false;
+            await checkDirectory(clusterId);
             this.writer = await this.resume(clusterId);
         }
         // Read the revision after listing the store, because a second archiver may still be uploading.
@@ -238,6 +246,13 @@ export class Recorder {
         }
     }
 }
+
+/** Throws if this cluster is a copy of the one that writes to the cluster ID's directory; see scripts/backup/lib/writer.sh. */
+const checkDirectory = (clusterId: string): Promise<void> =>
+    inDirectory(async (directory) => {
+        fs.writeFileSync(`${directory}/facts`, `cluster ${clusterId}\n`);
+        await call("step", { step: "check-writer", directory });
+    });
 
 /** Checks without a watch whether the members' history continues from this revision. If not, returns the reason. */
 async function detectBreakAfter({ revision, events }: Revision, etcd: Connection): Promise<Reason | undefined> {

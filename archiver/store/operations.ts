@@ -144,7 +144,7 @@ async function* keys(): AsyncGenerator<string> {
     }
 }
 
-const STEPS = ["copy", "publish", "fetch"] as const;
+const STEPS = ["check-writer", "copy", "publish", "fetch"] as const;
 
 interface StepRequest {
     step: (typeof STEPS)[number];

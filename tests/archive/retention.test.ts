@@ -73,6 +73,33 @@ describe("the archiver's retention", () => {
             await site.assertRestores();
         }));
 
+    it("is not run by a copy of the cluster in another Kubernetes cluster, which adds nothing either", () =>
+        Site.with({}, async (site) => {
+            const { members } = site;
+            const inKubernetes = (name: string) => {
+                fs.writeFileSync(path.join(members.directory, name), name);
+                return site.archiver({ API_CA: path.join(members.directory, name) });
+            };
+            const original = inKubernetes("original");
+            await members.put("by", "original");
+            await original.caughtUp();
+            await original.terminate();
+            const files = site.files(/./);
+
+            const revision = await members.put("by", "copy");
+            const copy = inKubernetes("copy");
+            const { problems } = await copy.until(
+                "its start",
+                (each) => each.problems[0] ?? each.revision === revision,
+            );
+            await copy.terminate();
+            assert.deepEqual(site.files(/./), files);
+            assert.match(problems[0]!, /belongs to the cluster from which these volumes were copied/);
+
+            await inKubernetes("original").caughtUp();
+            await site.assertRestores();
+        }));
+
     it("thins the bases of an hour, but keeps those with new users and those after a hole", () =>
         Site.with({}, async (site) => {
             const start = Math.floor(Date.now() / HOUR) * HOUR - 48 * HOUR;

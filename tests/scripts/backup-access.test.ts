@@ -147,7 +147,10 @@ describe("access to the backup store", () => {
             const { folder, name } = await assertWorks(access({}));
             assert.deepEqual([...google.issuers], ["metadata"]);
             const stem = `some/where/${folder}/${name}`;
-            assert.deepEqual([...google.objects.keys()], [`${stem}.db.gz`, `${stem}.json`]);
+            assert.deepEqual(
+                [...google.objects.keys()],
+                [`some/where/${folder}/writer`, `${stem}.db.gz`, `${stem}.json`],
+            );
         });
 
         it("works with the key of a service account", async () => {

@@ -20,6 +20,7 @@ describe("the backup store", () => {
 
     const newDirectory = () => fs.mkdtempSync(path.join(environment().root, "store-"));
     const filesOf = ({ folder, name }: Backup) => [".db", ".json"].map((end) => `some/where/${folder}/${name}${end}`);
+    const withWriter = (backup: Backup) => [...filesOf(backup), `some/where/${backup.folder}/writer`];
 
     /** Writes an expired backup and an abandoned upload, and returns the names of their files. */
     async function putOldFiles(): Promise<string[]> {
@@ -115,7 +116,7 @@ describe("the backup store", () => {
         const keysOf = (tag: string) =>
             [...versions.matchAll(new RegExp(`<${tag}>.*?<Key>(.*?)</Key>`, "g"))]
                 .map(([, key]) => key!)
-                .filter((key) => !key.includes("/check/"));
+                .filter((key) => !/\/(check\/|writer$)/.test(key));
         assert.deepEqual(keysOf("DeleteMarker"), filesOf(expired));
         assert.deepEqual(keysOf("Version"), [...filesOf(expired), ...filesOf(backup)]);
         await assertRestores(store, backup);
@@ -126,7 +127,7 @@ describe("the backup store", () => {
         const user = await store.userWith([...READ_AND_WRITE, "s3:DeleteObject"]);
         assert.equal(await Backup.check(cluster, user), "");
         const backup = await Backup.take(cluster, user, { ...KEEP_ONE, ...MULTIPART });
-        assert.deepEqual(store.objects(), filesOf(backup));
+        assert.deepEqual(store.objects(), withWriter(backup));
         await assertRestores(user, backup);
         assert.equal((await list(user)).length, 1);
     });
@@ -143,7 +144,7 @@ describe("the backup store", () => {
         assert.match(backup.verdict, /^proven: /);
         assert.deepEqual([...methods].sort(), ["GET", "HEAD", "PUT"]);
         const checked = `some/where/${cluster.set}/check/${POD_UID}`;
-        assert.deepEqual(store.objects(), [...old, ...filesOf(backup), checked].sort());
+        assert.deepEqual(store.objects(), [...old, ...withWriter(backup), checked].sort());
         await assertRestores(user, backup);
     });
 
@@ -156,6 +157,20 @@ describe("the backup store", () => {
             /^retention: .* is stored and verified, .*AccessDenied.*set backup.retention to bucket/,
         );
         await assertRestores(user, backup);
+    });
+
+    it("takes nothing from a copy of the cluster in another Kubernetes cluster, until the original's record is deleted", async () => {
+        const original = await Backup.take(cluster, store);
+        const elsewhere = { ...KEEP_ONE, API_CA: "/etc/resolv.conf", RESULTS_NAME: "" };
+        const copy = await Backup.make(cluster, store, elsewhere);
+        const failed = await copy.all();
+        assert.deepEqual(store.objects(), withWriter(original));
+        assert.equal(failed, "copy");
+        assert.match(copy.verdict, /^shared: .* Set another prefix .* delete the file 'writer'/);
+        await assertRestores(store, original);
+
+        await store.request("DELETE", `/${BUCKET}/some/where/${original.folder}/writer`);
+        await assertRestores(store, await Backup.take(cluster, store, elsewhere));
     });
 
     describe("is checked", () => {

@@ -55,7 +55,10 @@ describe("a compressed and encrypted backup", () => {
 
     it("is stored without plain text, beside a readable manifest", () => {
         const manifestName = path.join(backup.folder, `${backup.name}.json`);
-        assert.deepEqual(store.objects(), [`some/where/${stored}`, `some/where/${manifestName}`]);
+        assert.deepEqual(
+            store.objects(),
+            [stored, manifestName, `${backup.folder}/writer`].map((name) => `some/where/${name}`),
+        );
         const bytes = fs.readFileSync(store.file(stored));
         const snapshot = fs.readFileSync(backup.pod.path("work/snapshot.db"));
         assert.ok(snapshot.includes(VALUE));
@@ -171,7 +174,7 @@ describe("a compressed and encrypted backup", () => {
 
     it("is read back with a previous key before a full bucket is freed", async () => {
         const { name, folder } = await Backup.take(cluster, withKeys({ key: KEY }));
-        const files = () => fs.readdirSync(store.file(folder));
+        const files = () => fs.readdirSync(store.file(folder)).filter((file) => file !== "writer");
         store.refuse(403, "QuotaExceeded", ({ method }) => method === "PUT" && files().length > 3);
         const keep = { KEEP_LAST: "1", KEEP_HOURLY: "0", KEEP_DAILY: "0", KEEP_WEEKLY: "0" };
         const next = await Backup.make(cluster, withKeys({ key: OTHER_KEY, old: KEY }), keep);

@@ -268,7 +268,7 @@ describe("a backup", () => {
         backup.pod.mountSecrets({ "store/ca.crt": ca.pem });
         assert.equal(await backup.all(["copy", "verify", "publish"]), undefined, backup.verdict);
         assert.deepEqual([...hosts], ["backups.s3.example"]);
-        assert.deepEqual(uploads, ["AES256", "AES256"]);
+        assert.deepEqual(uploads, ["AES256", "AES256", "AES256"]);
         assert.deepEqual([...sessions], [undefined]);
         // These keys belong to no session, so the server rejects any session token.
         const other = await Backup.make(cluster, store);
@@ -361,7 +361,8 @@ describe("a backup", () => {
             .slice(0, 7)
             .flatMap((stem) => [".db", ".json"].map((end) => `some/where/${folders[0]}/${stem}${end}`));
         const made = [".db", ".json"].map((end) => `some/where/${folders[0]}/${backup.name}${end}`);
-        assert.deepEqual(store.objects(), [...all, ...made].filter((name) => !gone.includes(name)).sort());
+        const expected = new Set([...all, ...made, `some/where/${folders[0]}/writer`]);
+        assert.deepEqual(store.objects(), [...expected].filter((name) => !gone.includes(name)).sort());
     });
 
     it("says that a volume is full, keeps other files, and recovers once backup.keep allows it", async () => {

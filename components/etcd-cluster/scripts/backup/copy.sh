@@ -21,6 +21,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/archive.sh"
 . "$SCRIPTS_DIR/backup/lib/space.sh"
 . "$SCRIPTS_DIR/backup/lib/ownership.sh"
+. "$SCRIPTS_DIR/backup/lib/writer.sh"
 
 # main: packs and uploads the snapshot, then downloads and unpacks it, and compares checksums.
 main() {
@@ -31,6 +32,7 @@ main() {
     if ownership_is_needed && ! ownership_request; then
         step_fail new-volume "the volume is new and not writable yet. Job $VOLUME_JOB is fixing that, so a later attempt should succeed"
     fi
+    writer_check
     if store_may_delete; then delete_abandoned "$(step_backup_name)"; fi
     archive_pack
     name=$(step_backup_file)

@@ -138,12 +138,17 @@ store_is_full() {
     grep -Eqis 'no space left|disk quota exceeded|file too big for remaining|QuotaExceeded|StorageFull|InsufficientStorage|StatusCode: 507' "$SCRATCH_DIR/store-error.$$"
 }
 
+# store_is_missing: whether the last download failed because the file does not exist. Only some stores report that as an error.
+store_is_missing() {
+    [ "$STORE_ERROR" = 'the file does not exist' ] || text_contains 'directory not found' "$STORE_ERROR"
+}
+
 # store_may_delete: whether the scripts delete old files, rather than the bucket's lifecycle rules.
 store_may_delete() {
     [ "${RETENTION:-job}" = job ]
 }
 
-# store_directory: prints this cluster's backup directory. No other cluster shares it, because a cluster ID is never reused.
+# store_directory: prints this cluster's backup directory. Only a copy of the volumes has the same cluster ID; see writer.sh.
 store_directory() {
     printf '%s/%s/%s' "${DESTINATION%/}" "$SET_NAME" "$(facts_get cluster)"
 }
