@@ -14,7 +14,7 @@ import { Refusal, UsageError } from "../support/errors";
 import { log, printable } from "../support/output";
 
 export const isContinuous = (view: Objects): boolean =>
-    findObject(view, "Job", view.cluster.names.replayTemplate) !== undefined;
+    findObject(view, "Job", view.cluster.names.replayTemplate) !== undefined || findArchiver(view) !== undefined;
 
 /** The newest pod in which the archiver runs. An older one may be Ready, but have another store than a restore would read. */
 export function findArchiver({ objects }: Objects): string | undefined {

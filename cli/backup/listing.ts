@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "timers/promises";
 
 import type { V1Job, V1Pod, V1PodTemplate } from "@kubernetes/client-node";
 
+import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import { inheritedAnnotations } from "../cluster/annotations";
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
@@ -57,7 +58,7 @@ async function readTemplate({ kubectl }: Cluster, name: string): Promise<V1PodTe
     const { stdout: template } = await read("podtemplate");
     if (template.trim() === "") {
         throw new Error(
-            `Job ${name} does not exist. Set backup to the store that you want to list, then run pulumi up. See docs/backups.md, 'Enable backups'.`,
+            `Job ${name} does not exist. Set backup to the store that you want to list, then run pulumi up. If backup is set, the Job was deleted, so run ${REFRESHING_UPDATE}. See docs/backups.md, 'Enable backups'.`,
         );
     }
     return JSON.parse(template) as V1PodTemplate;

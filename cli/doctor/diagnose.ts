@@ -8,7 +8,7 @@ import { byQuorum, isHealthy, isUnseen } from "../cluster/evidence";
 import { findPodFailure, oldestFirst } from "../cluster/pods";
 import { desiredReplicas, findObject, hasAlarm, podsOfJob, rolloutState, type View } from "../cluster/view";
 import { printable } from "../support/output";
-import { archiveFinding, overdueFinding } from "./backups";
+import { archiveFinding, overdueFinding, templatesFinding } from "./backups";
 import { dueCertificate, expiredElsewhere, expiredOnMembers } from "./certificates";
 import { alarms, quotaLow } from "./database";
 import { SAFE, type Finding, type Found } from "./finding";
@@ -74,6 +74,7 @@ export function risks(view: View, warnings: CoreV1Event[], now: Date): Finding[]
         staleLogins(view),
         unappliedChange(view),
         ...jobs(view, warnings),
+        templatesFinding(view),
         overdueFinding(view, warnings, now),
         byQuorum(view, { serving: true, down: false, unknown: false }) && archiveFinding(view, now),
         quotaLow(view),

@@ -1,6 +1,7 @@
 /** The plans that replace the cluster's data: `recover` and `restore`. */
 import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import { relativeSelector } from "../archive/pod";
+import { refuseWithoutTemplates } from "../backup/template";
 import { byQuorum, cannotSee, isHealthy, isUnseen } from "../cluster/evidence";
 import {
     describeRequest,
@@ -260,6 +261,9 @@ export function checkRestore(view: View, isFile: boolean): boolean {
         throw new Refusal(
             "the cluster has a quorum, and only a backup can replace a serving cluster's data. Restore the file into a new stack.",
         );
+    }
+    if (!isFile) {
+        refuseWithoutTemplates(view);
     }
     if (!isFile && !findObject(view, "Job", names.restoreTemplate)) {
         throw new Refusal("backups are not enabled for this cluster. See docs/backups.md, 'Enable backups'.");

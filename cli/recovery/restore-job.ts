@@ -1,7 +1,7 @@
 /** Creates the restore Job from the templates that the program publishes. The Job owns its permissions, so they end with it. */
 import type { KubernetesObject, V1Job } from "@kubernetes/client-node";
 
-import { copyPodTemplate } from "../backup/template";
+import { copyPodTemplate, refuseWithoutTemplates } from "../backup/template";
 import { inheritedAnnotations } from "../cluster/annotations";
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
@@ -18,6 +18,7 @@ export async function startRestoreJob(view: View, request: Request): Promise<voi
     const { cluster } = view;
     const { restoreNow: name, restoreTemplate, replayTemplate, safetyNow, safetyTemplate } = cluster.names;
     const { backup, confirmation = "" } = request;
+    refuseWithoutTemplates(view);
     await deleteRestoreJob(cluster);
     const copy = copyJobTemplate(view, request.replays ? replayTemplate : restoreTemplate, name, {
         RECOVERY: request.request,

@@ -35,6 +35,11 @@ function upgrade(faults: string, secondsPerPoll = 60) {
 const blocked = (why: string, sleeps = 2) => ({ status: 1, sleeps, why });
 
 describe("the backup gate with a failing API server", () => {
+    it("names the repair at once if the backup Job was deleted", () => {
+        const why = "(NotFound). To create it again, run pulumi up --refresh --target '**etcd:*:*Cluster**'";
+        assert.deepEqual(upgrade("'get job'*) KUBE_ERROR='(NotFound)'; return 1 ;;"), blocked(why, 0));
+    });
+
     for (const [what, call, why] of [
         ["the StatefulSet cannot be read", "'get replicas'", "cannot read the StatefulSet"],
         ["the members' image cannot be read", "*.image}", "cannot read the StatefulSet"],

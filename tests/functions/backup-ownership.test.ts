@@ -66,7 +66,7 @@ for (const [script, outcome] of [
             assert.deepEqual(run({ kube: FORBIDDEN }), [
                 1,
                 patch(false),
-                "store: cannot resume Job volume, which makes the empty volume writable: forbidden",
+                "store: cannot resume Job volume, which makes the empty volume writable: forbidden. If it was deleted, run pulumi up --refresh --target '**etcd:*:*Cluster**'",
             ]);
         });
     });

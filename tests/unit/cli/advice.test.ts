@@ -293,6 +293,15 @@ describe("a member that stays down", () => {
 });
 
 describe("the doctor", () => {
+    it("names the templates that a sweep of unfinished Jobs has deleted, as a restore does", () => {
+        const objects = ["ConfigMap", "CronJob"].map((kind) => ({ kind, metadata: { name: "db-backup" } }));
+        const swept = supported([member(0)], { objects });
+        const { problem, next } = first(swept);
+        assert.match(problem, /do not exist: db-backup-list, db-safety-template\.$/);
+        assert.match(next, /^pulumi up --refresh/);
+        assert.throws(() => planRestore(swept, { name: "", text: "", isFile: false }, {}), { why: problem, next });
+    });
+
     it("first keeps the volume of a member without a quorum whose PVC is being deleted", () => {
         const down = deleting(member(0, LEADERLESS), "claim");
         down.claim!.spec = { volumeName: "pv-0" };

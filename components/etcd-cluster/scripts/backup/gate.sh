@@ -90,6 +90,9 @@ resume() {
     local started
     started=$(clock_now)
     until read_job && clear_results && kube patch job "$BACKUP_JOB" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":false}}' >/dev/null; do
+        if text_contains '(NotFound)' "$KUBE_ERROR"; then
+            exit_without_backup "$KUBE_ERROR. To create it again, run pulumi up --refresh --target '**etcd:*:*Cluster**'"
+        fi
         if clock_elapsed "$started" "$ANSWER_SECONDS"; then exit_without_backup "cannot start the backup Job: $KUBE_ERROR"; fi
         sleep 1
     done

@@ -101,13 +101,13 @@ export async function removeIfUnused(journal: Journal, creation: Creation, clust
     await journal.endCreation(creation);
 }
 
-/** `id` is that of a recorded object. A finished Job may be gone without harm. */
-export async function warnIfMissing(api: ApiServer, { apiVersion, kind }: KubernetesObject, id: string): Promise<void> {
+/** `id` is that of a recorded object. A finished Job may be gone without harm, but not a suspended one, which has yet to be used. */
+export async function warnIfMissing(api: ApiServer, { apiVersion, kind, spec }: V1Job, id: string): Promise<void> {
     const [name = "", namespace] = id.split("/").reverse();
     const read = () => api.objects.read({ apiVersion, kind, metadata: { name, namespace } });
-    if (kind !== "Job" && (await rejectionOf(read()))?.reason === "NotFound") {
+    if ((kind !== "Job" || spec?.suspend === true) && (await rejectionOf(read()))?.reason === "NotFound") {
         await pulumi.log.warn(
-            `the ${kind} ${name} was deleted, perhaps by an interrupted update, and Pulumi has not recorded that. To create it again: ${REFRESHING_UPDATE}`,
+            `the ${kind} ${name} was deleted, perhaps by an interrupted update or a cleanup tool, and Pulumi has not recorded that. To create it again: ${REFRESHING_UPDATE}`,
         );
     }
 }

@@ -14,7 +14,7 @@ ownership_is_needed() {
 ownership_request() {
     local seconds
     kube patch job "$VOLUME_JOB" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":false}}' >/dev/null ||
-        step_fail store "cannot resume Job $VOLUME_JOB, which makes the empty volume writable: $KUBE_ERROR"
+        step_fail store "cannot resume Job $VOLUME_JOB, which makes the empty volume writable: $KUBE_ERROR. If it was deleted, run pulumi up --refresh --target '**etcd:*:*Cluster**'"
     log "the volume is empty and not writable; Job $VOLUME_JOB gives it to this pod's group"
     for seconds in 2 2 2 2; do
         sleep "$seconds"
