@@ -8,7 +8,7 @@ import { byQuorum, isHealthy, isUnseen } from "../cluster/evidence";
 import { findPodFailure, oldestFirst } from "../cluster/pods";
 import { desiredReplicas, findObject, hasAlarm, podsOfJob, rolloutState, type View } from "../cluster/view";
 import { printable } from "../support/output";
-import { archiveFinding, overdueFinding, templatesFinding } from "./backups";
+import { archiveFinding, overdueFinding } from "./backups";
 import { dueCertificate, expiredElsewhere, expiredOnMembers } from "./certificates";
 import { alarms, quotaLow } from "./database";
 import { SAFE, type Finding, type Found } from "./finding";
@@ -18,6 +18,7 @@ import { quorumOnOneNode } from "./placement";
 import { explainQuorum } from "./quorum";
 import { wrongPassword } from "./root-password";
 import { scaledToZero } from "./scaled-to-zero";
+import { missingTemplates } from "./templates";
 import { abandoned, halfReplaced, pending, unseen, volumeAtRisk } from "./unfinished";
 
 export async function readWarnings(cluster: Cluster): Promise<CoreV1Event[]> {
@@ -74,7 +75,7 @@ export function risks(view: View, warnings: CoreV1Event[], now: Date): Finding[]
         staleLogins(view),
         unappliedChange(view),
         ...jobs(view, warnings),
-        templatesFinding(view),
+        missingTemplates(view),
         overdueFinding(view, warnings, now),
         byQuorum(view, { serving: true, down: false, unknown: false }) && archiveFinding(view, now),
         quotaLow(view),

@@ -1,7 +1,6 @@
 /** The plans that replace the cluster's data: `recover` and `restore`. */
 import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import { relativeSelector } from "../archive/pod";
-import { refuseWithoutTemplates } from "../backup/template";
 import { byQuorum, cannotSee, isHealthy, isUnseen } from "../cluster/evidence";
 import {
     describeRequest,
@@ -28,6 +27,7 @@ import { expiredOnMembers } from "../doctor/certificates";
 import { diagnose } from "../doctor/diagnose";
 import { otherCluster } from "../doctor/kept-volumes";
 import { findSurvivors, isLost } from "../doctor/quorum";
+import { refuseWithoutTemplates } from "../doctor/templates";
 import { Refusal, UsageError } from "../support/errors";
 import { volumeDeletion, type Plan, type SafetyOptions, type Step } from "./plan";
 import { refusal } from "./repairs";
