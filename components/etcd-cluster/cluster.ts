@@ -32,6 +32,7 @@ import { extended } from "./update/engine/extension";
 import { isFirstUpdate, watchHistory } from "./update/engine/history";
 import { changeGuards, frozenInputs } from "./update/guards";
 import { pinKubernetesCluster } from "./update/guards/kubernetes-cluster";
+import { refuseVulnerableDefault } from "./update/guards/default-version";
 import { patches } from "./update/patches";
 import { preflight } from "./update/preflight";
 import { hasMigrated } from "./update/preflight/replacement";
@@ -141,7 +142,9 @@ export class EtcdCluster extends pulumi.ComponentResource {
             return warnIfRendering(this);
         });
 
-        const defaultImages = registerDefaultImages(context);
+        const defaultImages = registerDefaultImages(context, async ({ version }) =>
+            refuseVulnerableDefault(context, (await awaited).values, version),
+        );
         const credentials = registerCredentials(context, args);
         const token = credentials.initialClusterToken;
         const recovery = registerRecoveryRequest(context);

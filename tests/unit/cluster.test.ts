@@ -315,7 +315,7 @@ describe("EtcdCluster's arguments", () => {
 
     it("produce the same resources as Outputs and as plain values", async () => {
         for (const args of OUTPUT_ARGUMENTS) {
-            const version = "3.6.16";
+            const version = "3.6.18";
             const outputs = Object.entries(args).map(([key, value]) => [
                 key,
                 key === "tls" ? value : pulumi.output(Promise.resolve(value as string)),

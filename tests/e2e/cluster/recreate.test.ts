@@ -69,7 +69,7 @@ describe("destroy and recreate", () => {
             const recovery = await cli(stack, "recover --member 0 --dry-run");
             assert.deepEqual([recovery.status, printedKeepStep(recovery.stderr)], [3, next]);
             stack.programIs(undefined);
-            await typed(stack, "pulumi cancel --yes\n", next);
+            await typed(stack, "pulumi cancel --yes\n", "pulumi config set version 3.6.18\n", next);
             const view = await EtcdView.of(stack);
             assert.deepEqual([await view.complete(3), await hashOfData(view)], [members, hash]);
         }));

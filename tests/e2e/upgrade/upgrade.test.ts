@@ -2,7 +2,11 @@
 import assert from "node:assert/strict";
 import * as path from "path";
 
-import { DEFAULT_IMAGES } from "../../../components/etcd-cluster/settings/formats/default-images";
+import {
+    DEFAULT_IMAGES,
+    ETCD_REPOSITORY,
+    FORMAT_5_IMAGES,
+} from "../../../components/etcd-cluster/settings/formats/default-images";
 import { CHECKOUT } from "../../../tools/support/paths";
 import { collect } from "../../../tools/support/run";
 import { allUpdated, watched } from "../../chaos/faults/rollouts";
@@ -11,7 +15,7 @@ import { Bucket } from "../../support/bucket";
 import { backUp, loseAllVolumes, restoreLatest } from "../../support/e2e/backups";
 import { cli, cliOk } from "../../support/e2e/cli";
 import { hashOfData, seed } from "../../support/e2e/data";
-import { FORMATS, programOf } from "../../support/e2e/earlier-programs";
+import { followVersionRefusal, FORMATS, programOf } from "../../support/e2e/earlier-programs";
 import { EtcdView } from "../../support/e2e/etcd";
 import { changed, EtcdStack } from "../../support/e2e/stack";
 import { makeClusterAdmin } from "../../support/e2e/team";
@@ -84,6 +88,11 @@ describe("an upgrade of the program", () => {
                 const hash = await hashOfData(view);
                 const before = await readImages(stack);
                 stack.programIs(undefined);
+                if (Number(format) <= 5) {
+                    await followVersionRefusal(stack);
+                    before.delete(`${ETCD_REPOSITORY}:v${FORMAT_5_IMAGES.version}`);
+                    before.add(`${ETCD_REPOSITORY}:v${DEFAULT_IMAGES.version}`);
+                }
                 await world.judged(`format-${format}`, false, async () => {
                     const { fewest, order, restarts } = await watched(world, () => stack.upped());
                     assert.deepEqual([fewest, order.length], (await restartsMembers(commit)) ? [2, 3] : [3, 0]);
@@ -95,7 +104,7 @@ describe("an upgrade of the program", () => {
                     await world.kept();
                 });
                 assert.equal(await hashOfData(view), hash);
-                assert.deepEqual(await readImages(stack), before, "the stack must keep its images");
+                assert.deepEqual(await readImages(stack), before, "only the user may change an image");
                 const isJwt = (await login(view.endpoint, view.password)).startsWith("eyJ");
                 assert.equal(isJwt, Number(format) < 3, "the stack must keep its token type");
                 assert.deepEqual(changed(await stack.upped()), {});
@@ -120,6 +129,7 @@ describe("an upgrade of the program", () => {
 
                 stack.programIs(undefined);
                 stack.previews = true;
+                await followVersionRefusal(stack);
                 await stack.configure({ replicas: to });
                 await stack.upped();
                 await view.complete(to);
@@ -188,6 +198,7 @@ describe("an upgrade of the program", () => {
                 await commandsOnFormat3(stack);
 
                 stack.programIs(undefined);
+                await followVersionRefusal(stack);
                 await stack.upped();
                 await loseAllVolumes(stack);
                 await restoreLatest(stack);

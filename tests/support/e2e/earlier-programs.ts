@@ -1,9 +1,11 @@
 // Earlier versions of the program, from the Git history.
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
 import { CHECKOUT } from "../../../tools/support/paths";
 import { must } from "../../../tools/support/run";
+import type { EtcdStack } from "./stack";
 
 /** The commit of each stored format. */
 export const FORMATS = {
@@ -26,4 +28,12 @@ export async function programOf(commit: string, parent = process.env.TEST_WORK!)
         fs.symlinkSync(path.join(CHECKOUT, "node_modules"), path.join(directory, "node_modules"));
     }
     return directory;
+}
+
+/** Formats 1 to 5 have a vulnerable etcd by default. Sets the version that the refusal prints. */
+export async function followVersionRefusal(stack: EtcdStack): Promise<void> {
+    const { ok, text } = await stack.preview();
+    const [, version] = /keeps etcd 3\.6\.16.* "pulumi config set version (\S+)"/.exec(text) ?? [];
+    assert.ok(!ok && version, text);
+    await stack.configure({ version });
 }

@@ -271,7 +271,7 @@ describe("the backup before a change", () => {
             "pulumi.com/patchForce": "true",
         });
         // A Job with a new spec is replaced, and so runs again.
-        const specs = [{}, { replicas: 5 }, { version: "3.5.33" }].map((args) =>
+        const specs = [{}, { replicas: 5 }, { version: "3.5.37" }].map((args) =>
             JSON.stringify(jobs(args).backup.spec),
         );
         assert.equal(new Set(specs).size, 3);

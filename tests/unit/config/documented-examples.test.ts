@@ -55,7 +55,7 @@ function inContext(example: Example): Example {
         ...(confirmRollback !== undefined && { recoverFrom: 0, recoverSnapshot: "backup:latest", backup: BACKUP }),
         ...(String(recoverSnapshot).startsWith("backup:") && { backup: BACKUP }),
         ...(tls === "secret" && { tlsSecret: "certificates" }),
-        ...(enableV2 !== undefined && { version: "3.5.35" }),
+        ...(enableV2 !== undefined && { version: "3.5.37" }),
         ...(apiServerCidrs !== undefined && { egress: "restricted" }),
         ...(loadBalancerClass !== undefined && {
             clientServiceType: "LoadBalancer",

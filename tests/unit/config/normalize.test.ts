@@ -39,7 +39,7 @@ const SPELLINGS: [path: string, meant: unknown, ...typed: unknown[]][] = [
     ["clients.orders", { admin: true, generations: [2] }, { admin: "true", generations: ["2"] }],
     ["replicas", 5, "5", " 5 ", "5.0"],
     ["namespace", "123", 123, "123\r\n"],
-    ["version", "v3.6.16", "V3.6.16"],
+    ["version", "v3.6.18", "V3.6.18"],
     ["storageSize", "5Gi", "5GiB", "5 Gi", "5gi"],
     ["storageSize", "5G", "5 G"],
     ["quotaBackendBytes", "268435456", 268435456],

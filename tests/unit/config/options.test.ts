@@ -164,10 +164,10 @@ describe("versions", () => {
     });
 
     it("are safe from the patch that fixed the known vulnerabilities, and never in 3.4", () => {
-        for (const version of ["3.5.33", "3.6.14", "3.7.1", "v3.6.16"]) {
+        for (const version of ["3.5.37", "3.6.18", "3.7.5", "v3.6.19"]) {
             assert.ok(isSafeVersion(version), version);
         }
-        for (const version of ["3.4.42", "3.4.45", "3.4.99", "3.5.32", "3.6.13", "3.7.0", "3.8.0", "latest"]) {
+        for (const version of ["3.4.42", "3.4.45", "3.4.99", "3.5.36", "3.6.17", "3.7.4", "3.8.0", "latest"]) {
             assert.ok(!isSafeVersion(version), version);
         }
     });

@@ -15,7 +15,7 @@ const FAST: Args = { ...SLOW, storageClass: "fast" };
 const SMALL: Args = { ...SLOW, storageSize: "1Gi" };
 const SELECTED: Args = { ...SLOW, storageSelector: { a: "1", b: "2" } };
 const RUNNING: Args = { version: SUCCEEDED.version };
-const UPGRADE: Args = { version: "3.7.3" };
+const UPGRADE: Args = { version: "3.7.5" };
 const PATCH: Args = { version: "3.6.99" };
 
 const CONFIRM = /which needs new volumes.* To confirm:/;

@@ -134,7 +134,11 @@ describe("validation", () => {
             [{ tlsIssuer: "a" }, ["tlsIssuer"]],
             [{ tls: "off", tlsClientAuth: true }, ["tlsClientAuth"]],
             [{ version: "3.5.32" }, ["version"]],
-            [{ version: "3.5.33" }, []],
+            [{ version: "3.6.17" }, ["version"]],
+            [{ version: "3.6.17", allowVulnerableVersion: false }, ["version"]],
+            [{ version: "3.6.17", recoverFrom: 0 }, []],
+            [{ version: "3.6.17", acceptVolumes: "today" }, []],
+            [{ version: "3.5.37" }, []],
             [{ version: "3.4.45" }, ["version"]],
             [{ version: "3.4.45", allowVulnerableVersion: true }, []],
             [{ image: "mirror/etcd:v3.6.13" }, ["image"]],
@@ -148,7 +152,7 @@ describe("validation", () => {
             [{ tlsExtraNames: ["a.example"], tls: "cert-manager" }, []],
             [{ tlsExtraNames: ["a.example"], tls: "off" }, ["tlsExtraNames"]],
             [{ tlsExtraNames: ["a.example"], tls: "secret", tlsSecret: "a" }, ["tlsExtraNames"]],
-            [{ auth: false, enableV2: true, version: "3.5.35" }, ["auth"]],
+            [{ auth: false, enableV2: true, version: "3.5.37" }, ["auth"]],
             [{ rootPasswordSecretKey: "root" }, ["rootPasswordSecretKey"]],
             [{ rootPasswordSecretKey: "root", rootPasswordSecret: "a" }, []],
             [{ rootPasswordSecretKey: "previous", rootPasswordSecret: "a" }, ["rootPasswordSecretKey"]],
@@ -176,23 +180,23 @@ describe("validation", () => {
             [{ stableAddresses: true, tls: "cert-manager" }, []],
             [{ stableAddresses: true, tls: "cert-manager", tlsIssuer: "company" }, ["stableAddresses"]],
             [{ stableAddresses: true, tls: "secret", tlsSecret: "own" }, ["stableAddresses"]],
-            [{ stableAddresses: true, adopt: true, tls: "off", version: "3.5.33" }, ["stableAddresses"]],
+            [{ stableAddresses: true, adopt: true, tls: "off", version: "3.5.37" }, ["stableAddresses"]],
             [{ adopt: true }, ["adopt", "version"]],
             [{ adopt: true, tls: "off" }, ["version"]],
             [{ adopt: true, tls: "off", version: "3.4.45", allowVulnerableVersion: true }, []],
             [{ enableV2: true }, ["enableV2"]],
-            [{ enableV2: true, version: "3.5.35" }, []],
+            [{ enableV2: true, version: "3.5.37" }, []],
             [{ allowDowngrade: true, backup: { schedule: "@daily", volume: "a" } }, ["backup.beforeChange"]],
             [{ allowDowngrade: true, backup: { schedule: "@daily", volume: "a", beforeChange: "try" } }, []],
             [{ joinExisting: ["http://a:2379"] }, ["joinExisting"]],
             [{ joinExisting: ["http://a:2379"], tls: "off" }, []],
             [
-                { joinExisting: ["http://a:2379"], tls: "off", adopt: true, version: "3.5.33", egress: "restricted" },
+                { joinExisting: ["http://a:2379"], tls: "off", adopt: true, version: "3.5.37", egress: "restricted" },
                 ["joinExisting", "egress"],
             ],
-            [{ image: "etcd:v3.6.16", version: "3.5.33" }, ["image"]],
-            [{ image: "etcd:v3.6.16", version: "v3.6.16" }, []],
-            [{ image: "mirror/etcd:prod", version: "3.6.16" }, []],
+            [{ image: "etcd:v3.6.18", version: "3.5.37" }, ["image"]],
+            [{ image: "etcd:v3.6.18", version: "v3.6.18" }, []],
+            [{ image: "mirror/etcd:prod", version: "3.6.18" }, []],
             [{ resources: { requests: { memory: "2Gi" }, limits: { memory: "1Gi" } } }, ["resources.requests.memory"]],
             [{ resources: { requests: { cpu: "1000m" }, limits: { cpu: "1" } } }, []],
         ];
@@ -210,7 +214,7 @@ describe("validation", () => {
         const bad: EtcdClusterArgs = {
             namespace: unresolved("Apps"),
             image: unresolved("etcd:v3.5.32"),
-            version: "3.6.16",
+            version: "3.6.18",
             storageClass: pulumi.secret("Fast"),
             clientNamespaces: ["a", unresolved("B")],
             tlsSecret: unresolved(undefined),
@@ -222,7 +226,7 @@ describe("validation", () => {
         assert.match(message, /has 6 problems:\n/);
         for (const line of [
             /namespace is "Apps"; allowed: a DNS label/,
-            /image is "etcd:v3.5.32"\. Its tag does not match version \(3.6.16\)/,
+            /image is "etcd:v3.5.32"\. Its tag does not match version \(3.6.18\)/,
             /storageClass is "\(not shown\)"/,
             /clientNamespaces\.1 is "B"/,
             /tlsSecret is null; allowed: the name of a Secret/,
@@ -234,7 +238,7 @@ describe("validation", () => {
         const valid = await awaitArguments({
             ...bad,
             namespace: unresolved("apps"),
-            image: unresolved("etcd:v3.6.16"),
+            image: unresolved("etcd:v3.6.18"),
             storageClass: unresolved("fast"),
             clientNamespaces: unresolved(["b"]),
             tlsSecret: unresolved("a"),
@@ -247,7 +251,7 @@ describe("validation", () => {
         const one = pulumi.output("a");
         const keys = (args: EtcdClusterArgs) => problemsOf(args).map(({ key }) => key);
         assert.deepEqual(keys({ image: one }), []);
-        assert.deepEqual(keys({ image: one, version: "3.6.16" }), []);
+        assert.deepEqual(keys({ image: one, version: "3.6.18" }), []);
         assert.deepEqual(keys({ tlsSecret: one }), ["tlsSecret"]);
         assert.deepEqual(keys({ tlsIssuer: one }), ["tlsIssuer"]);
         assert.deepEqual(keys({ rootPasswordSecret: one, rootPasswordSecretKey: "root" }), []);

@@ -49,7 +49,7 @@ describe("warnings", () => {
 
     it("are given during a migration, when auth may be off", () => {
         assert.match(
-            warningsOf({ adopt: true, tls: "off", version: "3.5.33" }).join(),
+            warningsOf({ adopt: true, tls: "off", version: "3.5.37" }).join(),
             /^adopt is set: .* unset adopt/,
         );
         const joinExisting = ["http://etcd-0.old:2379"];
@@ -64,7 +64,7 @@ describe("warnings", () => {
     });
 
     it("are given for v2 data, which backups do not include", () => {
-        const enableV2 = { enableV2: true, version: "3.5.35" };
+        const enableV2 = { enableV2: true, version: "3.5.37" };
         assert.match(
             warningsOf({ ...enableV2, backup: { schedule: "@daily", volume: "a" } }).join(),
             /backups do not include v2 data/,

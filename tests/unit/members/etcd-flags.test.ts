@@ -33,7 +33,7 @@ describe("etcd flags", () => {
         assert.deepEqual(pairs({}), [`${startupCheck}CompactHashCheck=true,InitialCorruptCheck=`]);
         const old = "COMPARE_AT_START ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK=";
         const compact = "ETCD_EXPERIMENTAL_COMPACT_HASH_CHECK_ENABLED";
-        assert.deepEqual(pairs({ version: "3.5.35" }), [old, `${compact} true`]);
+        assert.deepEqual(pairs({ version: "3.5.37" }), [old, `${compact} true`]);
         assert.deepEqual(pairs({ version: "3.4.45" }), [old, "ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME 12h"]);
 
         const withGates = (gates: string) => pairs({ etcdFlags: { "feature-gates": gates } });
@@ -51,7 +51,7 @@ describe("etcd flags", () => {
         assert.deepEqual(pairs({ etcdFlags: flags }), [`${startupCheck}InitialCorruptCheck=`, `${compact} false`]);
         const both = { ...flags, "experimental-initial-corrupt-check": "true" };
         const initial = "ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK true";
-        assert.deepEqual(pairs({ version: "3.5.35", etcdFlags: both }), [`${compact} false`, initial]);
+        assert.deepEqual(pairs({ version: "3.5.37", etcdFlags: both }), [`${compact} false`, initial]);
         assert.deepEqual(pairs({ etcdFlags: both }), [`${compact} false`, initial]);
     });
 
@@ -69,13 +69,13 @@ describe("etcd flags", () => {
     it("must exist in the etcd version, and the error gives a renamed flag's name", () => {
         const check = { "corrupt-check-time": "1h" };
         assert.deepEqual(problemsWith(check), []);
-        assert.deepEqual(problemsWith(check, { version: "3.7.3" }), []);
+        assert.deepEqual(problemsWith(check, { version: "3.7.5" }), []);
         const renamed =
             "etcdFlags.corrupt-check-time: In etcd 3.5 this flag is called experimental-corrupt-check-time. Use that name.";
         assert.deepEqual(problemsWith(check, { version: "3.5.40" }), [renamed]);
         assert.deepEqual(problemsWith({ "experimental-corrupt-check-time": "1h" }, { version: "3.5.40" }), []);
         assert.match(
-            problemsWith({ "experimental-corrupt-check-time": "1h" }, { version: "3.7.3" }).join(),
+            problemsWith({ "experimental-corrupt-check-time": "1h" }, { version: "3.7.5" }).join(),
             /is called corrupt-check-time\./,
         );
         assert.match(
@@ -84,7 +84,7 @@ describe("etcd flags", () => {
         );
         const gated = { "experimental-initial-corrupt-check": "true" };
         assert.deepEqual(problemsWith(gated), []);
-        assert.match(problemsWith(gated, { version: "3.7.3" }).join(), /etcd 3\.7 does not have.*feature-gates/);
+        assert.match(problemsWith(gated, { version: "3.7.5" }).join(), /etcd 3\.7 does not have.*feature-gates/);
     });
 
     it("are rejected if the program or the scripts set them", () => {
@@ -137,7 +137,7 @@ describe("etcd flags", () => {
     });
 
     it("are rejected with a value that etcd would reject at startup", () => {
-        const refused = (flag: string, value: string, version = "3.6.16") =>
+        const refused = (flag: string, value: string, version = "3.6.18") =>
             problemsWith({ [flag]: value }, { version }).length > 0;
         assert.deepEqual(
             ["CompactHashCheck=true", "CompactHashChek=true", "CompactHashCheck", "FastLeaseKeepAlive=true"].map(
@@ -145,7 +145,7 @@ describe("etcd flags", () => {
             ),
             [false, true, true, true],
         );
-        assert.equal(refused("feature-gates", "FastLeaseKeepAlive=true", "3.7.3"), false);
+        assert.equal(refused("feature-gates", "FastLeaseKeepAlive=true", "3.7.5"), false);
         assert.deepEqual(
             ["0s", "0h0m", "0.5s", "10m"].map((time) => refused("compact-hash-check-time", time)),
             [true, true, false, false],

@@ -157,7 +157,7 @@ describe("the StatefulSet", () => {
                 ["GOMEMLIMIT", "1152MiB"],
             ],
         );
-        const old = containerOf({ enableV2: true, version: "3.5.35" }).env.map(({ name }: any) => name);
+        const old = containerOf({ enableV2: true, version: "3.5.37" }).env.map(({ name }: any) => name);
         assert.ok(old.includes("ETCD_ENABLE_V2"));
         assert.deepEqual(command, ["/toolbox/sh", "/scripts/member/start.sh"]);
         assert.deepEqual(lifecycle.preStop.exec.command, ["/toolbox/sh", "/scripts/member/pre-stop.sh"]);

@@ -40,7 +40,7 @@ const EVERY_POD: EtcdClusterArgs = {
     replaceLostMemberAfter: "15m",
 };
 /** An adopted member has an extra init container. */
-const ADOPTED: EtcdClusterArgs = { adopt: true, tls: "off", version: "3.5.33" };
+const ADOPTED: EtcdClusterArgs = { adopt: true, tls: "off", version: "3.5.37" };
 
 /** Enables the Jobs that run before a migration. */
 const MIGRATING: EtcdClusterArgs = {

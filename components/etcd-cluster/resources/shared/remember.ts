@@ -11,9 +11,17 @@ export const remember = <T>({ name, parent }: Context, role: string, input: pulu
 
 /**
  * Remembers the default images of a stack's first update, so that a newer package changes none of them. The Stash's value is
- * unknown only if this run does not create it.
+ * unknown only if this run does not create it. Otherwise nothing uses the images before `check` has accepted them.
  */
-export async function registerDefaultImages(context: Context): Promise<DefaultImages> {
+export async function registerDefaultImages(
+    context: Context,
+    check: (images: DefaultImages) => Promise<void>,
+): Promise<DefaultImages> {
     const first = context.isFirst.then((isFirst) => (isFirst ? DEFAULT_IMAGES : FORMAT_5_IMAGES));
-    return (await known<DefaultImages>(remember(context, "default-images", first))) ?? first;
+    const images = await known<DefaultImages>(remember(context, "default-images", first));
+    if (!images) {
+        return first;
+    }
+    await check(images);
+    return images;
 }

@@ -1,5 +1,15 @@
 import { isSafeVersion, isSupportedVersion, SUPPORTED_VERSIONS, versionOfImage } from "../formats/versions";
+import type { EtcdClusterArgs } from "../types";
 import { conflict, warning, type FeatureCheck } from "./findings";
+
+const EXEMPTING = ["allowVulnerableVersion", "recoverFrom", "acceptVolumes"] as const;
+
+/** Whether a vulnerable version is accepted. A recovery or restore must never wait for an upgrade. */
+export const mayBeVulnerable = (args: Pick<EtcdClusterArgs, (typeof EXEMPTING)[number]>): boolean =>
+    EXEMPTING.some((key) => args[key] !== undefined && args[key] !== false);
+
+export const vulnerabilityWarning = (version: string): string =>
+    `version is ${version}, which has known vulnerabilities: a user who can read one key can read all later keys. Upgrade to the newest patch, one minor version at a time. See SECURITY.md, 'etcd versions with known vulnerabilities'.`;
 
 export const IMAGE_CHECKS: FeatureCheck[] = [
     // Either the image's tag or `version` must give a supported version. If both give one, they must agree.
@@ -19,21 +29,16 @@ export const IMAGE_CHECKS: FeatureCheck[] = [
         );
     }),
     // Only the desired version is checked, so that a cluster can upgrade from a vulnerable one.
-    conflict(["version", "image", "allowVulnerableVersion"], ({ version, allowVulnerableVersion }, args) => {
+    conflict(["version", "image", ...EXEMPTING], ({ version }, args) => {
         const key = args.version === undefined ? "image" : "version";
         const fix = `That version has known vulnerabilities. Use ${SUPPORTED_VERSIONS}. See SECURITY.md, 'etcd versions with known vulnerabilities'.`;
         return (
-            !allowVulnerableVersion &&
+            !mayBeVulnerable(args) &&
             isSupportedVersion(version) &&
             !isSafeVersion(version) && { key, value: args[key], fix }
         );
     }),
-    warning(
-        ["version"],
-        ({ version }) =>
-            !isSafeVersion(version) &&
-            `version is ${version}, which has known vulnerabilities: a user who can read one key can watch all later keys (CVE-2026-73499), and connections to a TLS port can exhaust memory (CVE-2026-73500). Upgrade one minor version at a time, then unset allowVulnerableVersion.`,
-    ),
+    warning(["version"], ({ version }) => !isSafeVersion(version) && vulnerabilityWarning(version)),
     // A tag without a version may point to busybox 1.38.0.
     warning(
         ["toolboxImage"],

@@ -2,23 +2,20 @@
  * The supported etcd versions. The scripts need learners, which came with 3.4. The minimum patch of each line fixed bugs that
  * affect them: an auth bypass in MemberList, zombie members and learner promotion.
  *
- * Not all supported versions are safe. CVE-2026-73499 lets a user who can read one key watch every later key, and CVE-2026-73500
- * lets unfinished TLS handshakes exhaust memory. MIN_SAFE_PATCH lists the fixes; the 3.4 line ended at 3.4.45 without one. Both
- * tables reflect etcd's changelogs as of 2026-08-20. SECURITY.md lists later fixes, for which no advisory is known.
+ * Not all supported versions are safe; SECURITY.md lists their vulnerabilities. The 3.4 line ended at 3.4.45 without the fixes.
  */
 
 /** The lowest patch of each minor version that the scripts can run. */
 const MIN_PATCH: Record<string, number> = { "3.4": 42, "3.5": 32, "3.6": 12, "3.7": 1 };
 
-/** The lowest patch without a relevant published vulnerability. A minor version that is not listed has no such patch. */
-const MIN_SAFE_PATCH: Record<string, number> = { "3.5": 33, "3.6": 14, "3.7": 1 };
+/** The lowest patch without a relevant known vulnerability. A minor version that is not listed has no such patch. */
+const MIN_SAFE_PATCH: Record<string, number> = { "3.5": 37, "3.6": 18, "3.7": 5 };
 
 /** The newest patch of each minor version that the tests use. */
 export const TESTED_VERSIONS: Record<string, string> = { "3.5": "3.5.37", "3.6": "3.6.18", "3.7": "3.7.5" };
 
 /** The versions that `allowVulnerableVersion` adds. */
 const VULNERABLE = Object.entries(MIN_PATCH)
-    .filter(([line, patch]) => patch !== MIN_SAFE_PATCH[line])
     .map(([line, patch]) => `${line}.${patch}+`)
     .join(", ");
 
@@ -49,7 +46,7 @@ function meetsMinimum(table: Record<string, number>, version: string): boolean {
 
 export const isSupportedVersion = (version: string): boolean => meetsMinimum(MIN_PATCH, version);
 
-/** Whether this version has no relevant published vulnerability. */
+/** Whether this version has no relevant known vulnerability. */
 export const isSafeVersion = (version: string): boolean => meetsMinimum(MIN_SAFE_PATCH, version);
 
 export const supportsV2 = (version: string): boolean => ["3.4", "3.5"].includes(parse(version)?.line ?? "");

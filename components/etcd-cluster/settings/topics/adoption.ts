@@ -15,7 +15,7 @@ export const ADOPTION = {
         description:
             "[Adopt a running StatefulSet](docs/migration.md#adopt-the-statefulset) of the same name, with its data. Auth stays unchanged until you unset this",
         details: "It must run etcd 3.3 or later without TLS. Requires `tls: off`",
-        needs: { tls: "off", version: "3.5.35" },
+        needs: { tls: "off", version: "3.5.37" },
         change: `${RESTARTS}; unsetting it enables auth`,
     },
     joinExisting: {

@@ -44,16 +44,15 @@ export const IMAGES = {
         option: (args) => selectVersion(args, VERSION),
         description: `etcd version: ${SUPPORTED_VERSIONS_SHORT}`,
         details: `In full: ${SUPPORTED_VERSIONS}. An unfinished upgrade can always be reverted`,
-        examples: ["3.7.3", "3.7.4"],
+        examples: ["3.7.5", "3.7.6"],
         change: `${RESTARTS}; skipping a minor version is refused, and so is a minor downgrade without \`allowDowngrade\``,
     },
     allowVulnerableVersion: {
         ...BOOLEAN,
         default: false,
         description:
-            "Allow a `version` with [known vulnerabilities](SECURITY.md#etcd-versions-with-known-vulnerabilities). Not needed to upgrade from one",
-        details:
-            "CVE-2026-73499 lets a user who can read one key watch every later key, and CVE-2026-73500 lets anyone who reaches a TLS port exhaust memory",
+            "Allow a `version` with [known vulnerabilities](SECURITY.md#etcd-versions-with-known-vulnerabilities). Not needed to upgrade from one, or for a recovery or restore",
+        details: "In each of them, a user who can read one key can read every later key",
         change: "has no effect by itself",
     },
     allowDowngrade: {

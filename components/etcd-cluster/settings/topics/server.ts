@@ -46,7 +46,7 @@ export const SERVER = {
             "Also serve [the v2 API](docs/migration.md#the-v2-api), with the same root password. Requires etcd 3.4 or 3.5",
         details:
             "It has separate keys and users, and no anonymous access. etcd 3.6 does not start if v2 data exists, and backups do not include that data",
-        needs: { version: "3.5.35" },
+        needs: { version: "3.5.37" },
         change: RESTARTS,
     },
 } satisfies Partial<Settings>;

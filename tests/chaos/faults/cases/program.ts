@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
+import { DEFAULT_IMAGES } from "../../../../components/etcd-cluster/settings/formats/default-images";
 import { CHECKOUT } from "../../../../tools/support/paths";
 import { FORMATS, programOf } from "../../../support/e2e/earlier-programs";
 import { killContainer } from "../../../support/e2e/faults";
@@ -74,7 +75,8 @@ async function runsOwnScripts(world: World, ordinal: number, from: string): Prom
     assert.equal(mounted.trim(), shipped.trim(), `pod ${ordinal} does not run the scripts of its revision`);
 }
 
-const shared = { alone: true, commit: PREVIOUS };
+/** The default version of that program is refused as vulnerable. */
+const shared = { alone: true, commit: PREVIOUS, settings: { replicas: 3, version: DEFAULT_IMAGES.version } };
 
 export const PROGRAM: Case[] = [
     {

@@ -14,7 +14,7 @@ export const MEMBERS = {
         range: ["", "Default", "a_b", "x".repeat(64)],
     },
     version: {
-        good: ["3.6.16", "v3.5.33", "3.7.1"],
+        good: ["3.6.18", "v3.5.37", "3.7.5"],
         together: ["3.4.42", "3.5.32", "v3.6.13"],
         type: [3.6, null, ["3.6.16"]],
         range: ["3.3.27", "3.6.11", "3.8.0", "3.6", "latest", "", "3.6.16-rc.1"],
@@ -29,13 +29,13 @@ export const MEMBERS = {
     enableV2: { good: [false], type: ["true", 1, null], range: [""] },
     image: {
         good: [
-            "gcr.io/etcd-development/etcd:v3.6.16",
+            "gcr.io/etcd-development/etcd:v3.6.18",
             "localhost:5000/etcd:3.5.40",
-            `etcd:v3.6.16@sha256:${"a".repeat(64)}`,
+            `etcd:v3.6.18@sha256:${"a".repeat(64)}`,
         ],
         type: [3, null, {}],
-        range: ["", "etcd:latest", "etcd", "etcd:v3.3.1", "UPPER:v3.6.16", `etcd:v3.6.16@sha256:${"a".repeat(63)}`],
-        carry: (text) => [text, `etcd:v3.6.16 ${text}`, `etcd:v3.6.16@${text}`],
+        range: ["", "etcd:latest", "etcd", "etcd:v3.3.1", "UPPER:v3.6.16", `etcd:v3.6.18@sha256:${"a".repeat(63)}`],
+        carry: (text) => [text, `etcd:v3.6.18 ${text}`, `etcd:v3.6.16@${text}`],
     },
     toolboxImage: {
         good: ["busybox:1.37.0-musl", "docker.io/library/busybox"],
