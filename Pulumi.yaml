@@ -53,13 +53,13 @@ config:
   version:
     default: ""
     description: |-
-      etcd version: 3.5.33+, 3.6.14+ or 3.7.1+; with allowVulnerableVersion also 3.4.42+, 3.5.32+, 3.6.12+.
+      etcd version: 3.5.37+, 3.6.18+ or 3.7.5+; with allowVulnerableVersion also 3.4.42+, 3.5.32+, 3.6.12+, 3.7.1+.
       If not set: the version in the tag of image, otherwise 3.6.18 in a new stack.
       A change restarts one member at a time; skipping a minor version is refused, and so is a minor downgrade without allowDowngrade.
   allowVulnerableVersion:
     default: false
     description: |-
-      Allow a version with known vulnerabilities. Not needed to upgrade from one.
+      Allow a version with known vulnerabilities. Not needed to upgrade from one, or for a recovery or restore.
       A change has no effect by itself.
   allowDowngrade:
     default: false

@@ -74,18 +74,18 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      */
     restartTrigger?: pulumi.Input<string>;
     /**
-     * etcd version: 3.5.33+, 3.6.14+ or 3.7.1+; with `allowVulnerableVersion` also 3.4.42+, 3.5.32+, 3.6.12+. In full:
-     * 3.5.33 or later in the 3.5 line, 3.6.14 or later in the 3.6 line, 3.7.1 or later in the 3.7 line, with
-     * allowVulnerableVersion also 3.4.42+, 3.5.32+, 3.6.12+. An unfinished upgrade can always be reverted. Changing it
-     * restarts one member at a time; skipping a minor version is refused, and so is a minor downgrade without
-     * `allowDowngrade`.
+     * etcd version: 3.5.37+, 3.6.18+ or 3.7.5+; with `allowVulnerableVersion` also 3.4.42+, 3.5.32+, 3.6.12+, 3.7.1+.
+     * In full: 3.5.37 or later in the 3.5 line, 3.6.18 or later in the 3.6 line, 3.7.5 or later in the 3.7 line, with
+     * allowVulnerableVersion also 3.4.42+, 3.5.32+, 3.6.12+, 3.7.1+. An unfinished upgrade can always be reverted.
+     * Changing it restarts one member at a time; skipping a minor version is refused, and so is a minor downgrade
+     * without `allowDowngrade`.
      * @default the version in the tag of `image`, otherwise `3.6.18` in a new stack
      */
     version?: pulumi.Input<string>;
     /**
      * Allow a `version` with known vulnerabilities (SECURITY.md#etcd-versions-with-known-vulnerabilities). Not needed
-     * to upgrade from one. CVE-2026-73499 lets a user who can read one key watch every later key, and CVE-2026-73500
-     * lets anyone who reaches a TLS port exhaust memory. Changing it has no effect by itself.
+     * to upgrade from one, or for a recovery or restore. In each of them, a user who can read one key can read every
+     * later key. Changing it has no effect by itself.
      * @default false
      */
     allowVulnerableVersion?: pulumi.Input<boolean>;
