@@ -1,9 +1,8 @@
 /** The findings about backups. Scheduled ones are checked by their result: the age of the newest verified one. */
 import type { CoreV1Event, V1CronJob, V1Job } from "@kubernetes/client-node";
 
-import { nextRunOf, REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
+import { nextRunOf } from "../../components/etcd-cluster/for-cli";
 import { lastBackupFailure } from "../backup/results";
-import { describeMissingTemplates } from "../backup/template";
 import type { Cluster } from "../cluster/cluster";
 import { containerStatuses, createdAt } from "../cluster/pods";
 import { findObject, jobEndCondition, podsOfJob, type View } from "../cluster/view";
@@ -19,20 +18,6 @@ const SKEW_MS = 30_000;
 /** The thresholds of the alerts EtcdArchiveBehind and EtcdArchiveUnverified. */
 const MAX_LAG_SECONDS = 60;
 const FIRST_VERIFICATION_SECONDS = 1800;
-
-export function templatesFinding(view: View): Finding | undefined {
-    const problem = describeMissingTemplates(view);
-    return problem === undefined
-        ? undefined
-        : {
-              id: "templates-missing",
-              problem,
-              data: "The data and the backups are safe.",
-              advice: "This creates them again. Exempt suspended Jobs from any tool that deletes unfinished ones.",
-              next: REFRESHING_UPDATE,
-              manual: "docs/backups.md, 'The suspended Jobs'",
-          };
-}
 
 export function overdueFinding(view: View, warnings: CoreV1Event[], now: Date): Finding | undefined {
     const cronJob = findObject(view, "CronJob", view.cluster.names.backup);

@@ -19,7 +19,11 @@ export function advise(view: View, warnings: CoreV1Event[], now = new Date()): F
     };
     const blocking = faults(view, warnings, now).map(withoutRefusedLines);
     const all = [...blocking, ...risks(view, warnings, now).map(withoutRefusedLines)];
-    const first = blocking.find(({ next }) => !findRefusal(next));
+    // Missing templates are only a risk, until they block the restore that a fault needs.
+    const templates = all.find(({ id }) => id === "templates-missing");
+    const first = blocking
+        .map((finding) => (templates && findRefusal(finding.next)?.why === templates.problem ? templates : finding))
+        .find(({ next }) => !findRefusal(next));
     const ordered = first ? [first, ...all.filter((finding) => finding !== first)] : all;
     return ordered.map((finding) => {
         const refusal = findRefusal(finding.next);

@@ -300,6 +300,7 @@ describe("the doctor", () => {
         assert.match(problem, /do not exist: db-backup-list, db-safety-template\.$/);
         assert.match(next, /^pulumi up --refresh/);
         assert.throws(() => planRestore(swept, { name: "", text: "", isFile: false }, {}), { why: problem, next });
+        assert.equal(first(supported([reporting("wait-quorum", 0)], { objects })).next, next);
     });
 
     it("first keeps the volume of a member without a quorum whose PVC is being deleted", () => {
