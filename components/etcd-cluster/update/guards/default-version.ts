@@ -9,6 +9,7 @@ import type { EtcdClusterArgs } from "../../settings/types";
 import { formatProblems } from "../../settings/values/problem";
 import { known } from "../../util/awaiting";
 import { resourceHook } from "../../util/hooks";
+import { hasEngine } from "../api/connect";
 
 /**
  * The version comes from the state, so validation cannot see it. Only a hook's error stops the engine, and an unchanged resource runs no
@@ -19,7 +20,7 @@ export async function refuseVulnerableDefault(
     args: EtcdClusterArgs,
     version: string,
 ): Promise<void> {
-    if ((args.version ?? args.image) !== undefined || isSafeVersion(version)) {
+    if (!hasEngine() || (args.version ?? args.image) !== undefined || isSafeVersion(version)) {
         return;
     }
     if (mayBeVulnerable(args)) {
