@@ -531,7 +531,7 @@ config:
     default: ""
     description: |-
       Any new value, such as a date. Confirms that all volumes were rolled back on purpose.
-      A change starts only the fenced members, on their volumes.
+      A change starts a recovery from the newest of the fenced volumes.
   confirmEmptyCluster:
     default: ""
     description: |-

@@ -154,7 +154,7 @@ function staleLogins(view: View): Found {
                 "The applications' users are those of the recovered data, so removed logins may work and newer ones may not.",
             data: SAFE,
             next: "pulumi up --replace '**:Job::*-rollout'",
-            manual: "docs/disaster-recovery.md, 'After a restore'",
+            manual: "docs/disaster-recovery.md, 'After a recovery or restore'",
         }
     );
 }

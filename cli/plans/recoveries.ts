@@ -204,6 +204,7 @@ export function planRecovery(view: View, options: RecoveryOptions): Plan & { tar
     );
     const text = [
         `This restarts the cluster from ${target.name}. Every write that it had not received is lost.`,
+        "Revisions jump ahead, so watchers read all keys again. Applications that log in with a password need a restart.",
         ...newerWritesOn(newer),
     ];
     return {

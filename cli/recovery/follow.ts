@@ -61,12 +61,12 @@ export async function follow(cluster: Cluster, request: Request, plan: Plan, alr
         members.every((each) => isHealthy(each) || isStuck(each)),
     );
     const lost = view.members.find((member) => !isHealthy(member));
-    if (request.backup) {
-        if (findRestoreJob(view, request)) {
-            await deleteRestoreJob(cluster);
-        }
-        log("Restart the applications that log in with a password. See docs/disaster-recovery.md, 'After a restore'.");
+    if (request.backup && findRestoreJob(view, request)) {
+        await deleteRestoreJob(cluster);
     }
+    log(
+        "Restart the applications that log in with a password. See docs/disaster-recovery.md, 'After a recovery or restore'.",
+    );
     const undo = request.confirmation ? undoCommand(serving) : undefined;
     const value = { recovered: true, alreadyDone, undo };
     const undoLine = undo

@@ -45,7 +45,7 @@ function failure(code: string) {
     return result.failed;
 }
 /** The backup has auth off and a root user. */
-const UNUSED_ROOT = 'anonymous() { echo "$*" >&3; }';
+const UNUSED_ROOT = 'anonymous() { if [ "$1" = user ]; then echo "$*" >&3; fi; }';
 
 describe("preparing a backup for a restore", () => {
     it("creates the data directory of the requested member, without a login", () => {
@@ -110,6 +110,11 @@ describe("preparing a backup for a restore", () => {
         assert.deepEqual(prepare(UNUSED_ROOT).result, prepared(["user delete root", "stops"]));
         assert.deepEqual(prepare(`${UNUSED_ROOT}; AUTH=off`).result, prepared(["user list", "stops"]));
         assert.deepEqual(prepare("AUTH=off").result, prepared(["resets", "stops"]));
+    });
+
+    it("tells the member if the data has auth off", () => {
+        assert.equal(prepare(UNUSED_ROOT).shell.file("work/proof/unprotected"), "yes");
+        assert.equal(prepare().shell.file("work/proof/unprotected"), undefined);
     });
 
     it("disarms an alarm", () => {

@@ -75,6 +75,7 @@ describe("etcd is not started", () => {
             const shell = new Shell(START).has("state/plan", "restart\nset-0=url").has("data/recovering", "0 a");
             const { out } = (name ? unwritable(shell, name) : shell).run(
                 `etcd() { touch "$STATE_DIR/started"; return 7; }
+                env() { shift 2; "$@"; }
                 reconcile_loop() { :; }
                 result=0; launch_etcd || result=$?; echo "$result"`,
             );
@@ -82,19 +83,5 @@ describe("etcd is not started", () => {
         };
         assert.deepEqual(launches(), ["7", true]);
         assert.deepEqual(launches("forced"), ["1", false]);
-    });
-});
-
-describe("a recovery on a full volume", () => {
-    it("does not finish", () => {
-        const finishes = (name?: string) => {
-            const shell = new Shell(START).has("data/recovering", "0 a").has("data/forced");
-            const done = (name ? unwritable(shell, name) : shell).succeeds("recovery_finish");
-            return [done, shell.file("data/recovering"), shell.file("data/forced"), shell.file("data/life")];
-        };
-        assert.deepEqual(finishes(), [true, undefined, undefined, "0 a"]);
-        for (const name of ["unnoted", "life"]) {
-            assert.deepEqual(finishes(name), [false, "0 a", "yes", undefined], name);
-        }
     });
 });

@@ -350,7 +350,9 @@ describe("a rolled-back volume", () => {
     it("is accepted only by an acceptVolumes value that was set after the rollback was recorded", () => {
         const first = start("", disk(4, "epoch-0 a0 5", "accept-volumes old"));
         assert.deepEqual([first.out.at(-1), first.record], ["waits", "a0 4 5 old"], "the value predates this rollback");
-        const fenced = (record: string, ...state: string[]) => start("", disk(4, ...state).has("data/held", record));
+        const accepts = 'accept_step() { : >"$DATA_ROOT/recovering"; }';
+        const fenced = (record: string, ...state: string[]) =>
+            start(accepts, disk(4, ...state).has("data/held", record));
         assert.equal(fenced("a0 4 5 old", "epoch-0 a0 5", "accept-volumes new").out.at(-1), "continues");
         assert.equal(fenced("a0 4 5 ", "epoch-0 a0 5", "accept-volumes new").out.at(-1), "continues");
         assert.equal(fenced("a0 4 5 old", "epoch-0 a0 5", "accept-volumes old").out.at(-1), "waits");

@@ -31,7 +31,6 @@ describe("a reconcile round", () => {
     const STEPS = [
         "disk_record_member_id",
         "publish_has_data",
-        "recovery_finish",
         "publish_bootstrapped",
         "auth_verify",
         "address_update_peer_url",
@@ -64,20 +63,20 @@ describe("a reconcile round", () => {
     const metrics = (hasLeader: number, isLeader = 0, isLearner = 0) =>
         `etcd_read_metrics() { HAS_LEADER=${hasLeader} IS_LEADER=${isLeader} IS_LEARNER=${isLearner}; }`;
     const HEALTHY =
-        "disk_record_member_id recovery_finish publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url";
+        "disk_record_member_id publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url";
 
     it("runs every step in order, on followers and on the leader", () => {
         assert.equal(round(""), `${HEALTHY} data_prune_quarantine scale_down_reconcile settled leaderless 0`);
         assert.equal(
             round(metrics(1, 1)),
-            "disk_record_member_id recovery_finish publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url data_prune_quarantine scale_down_reconcile settled leaderless 0",
+            "disk_record_member_id publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url data_prune_quarantine scale_down_reconcile settled leaderless 0",
         );
         assert.equal(
             round("", undefined, 7),
             `${HEALTHY} data_prune_quarantine scale_down_reconcile settled leaderless 0`,
         );
         const leaving =
-            "disk_record_member_id recovery_finish publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url data_prune_quarantine again leaderless 0";
+            "disk_record_member_id publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url data_prune_quarantine again leaderless 0";
         assert.equal(round("scale_down_reconcile() { return 1; }"), leaving, "the next round comes soon");
     });
 
@@ -93,18 +92,17 @@ describe("a reconcile round", () => {
     it("ends at the first step that is not finished", () => {
         assert.equal(round("etcd_read_metrics() { return 1; }"), "again leaderless 0");
         for (const [name, before] of [
-            ["recovery_finish", "disk_record_member_id"],
-            ["publish_bootstrapped", "disk_record_member_id recovery_finish"],
+            ["publish_bootstrapped", "disk_record_member_id"],
             [
                 "address_update_peer_url",
-                "disk_record_member_id recovery_finish publish_bootstrapped publish_reconcile auth_verify epoch_reconcile",
+                "disk_record_member_id publish_bootstrapped publish_reconcile auth_verify epoch_reconcile",
             ],
         ] as const) {
             assert.equal(round(`${name}() { return 1; }`), `${before} again leaderless 0`);
         }
         assert.equal(
             round("auth_verify() { return 1; }"),
-            "disk_record_member_id recovery_finish publish_bootstrapped publish_reconcile epoch_reconcile address_update_peer_url again leaderless 0",
+            "disk_record_member_id publish_bootstrapped publish_reconcile epoch_reconcile address_update_peer_url again leaderless 0",
             "a member that cannot log in still publishes its epoch, and corrects its peer URL",
         );
     });

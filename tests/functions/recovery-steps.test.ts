@@ -145,21 +145,6 @@ describe("a recovery", () => {
         assert.deepEqual(considers(done), nothing);
     });
 
-    it("finishes once etcd leads alone, and records the new generation on the volume", () => {
-        const shell = new Shell(START).has("data/recovering", "1 a").has("data/forced");
-        shell.run("recovery_finish");
-        assert.equal(shell.file("data/life"), "1 a");
-        assert.equal(shell.file("data/unnoted"), "1 a");
-        assert.equal(shell.file("data/recovering") ?? shell.file("data/forced"), undefined);
-        const idle = new Shell(START);
-        idle.run("recovery_finish");
-        assert.equal(idle.file("data/life"), undefined);
-        // The quorum may return while etcd is being stopped for the recovery.
-        const stopping = new Shell(START).has("data/recovering", "1 a");
-        stopping.run("recovery_finish");
-        assert.deepEqual([stopping.file("data/life"), stopping.file("data/recovering")], [undefined, "1 a"]);
-    });
-
     it("is published by the volume that completed it, but never over a later recovery", () => {
         const completed = (unnoted: string, ...state: string[]) =>
             new Shell(START)

@@ -109,12 +109,6 @@ describe("a recovery that was refused after etcd had started alone", () => {
 });
 
 describe("a completed recovery", () => {
-    it("keeps the new generation if it was killed between removing its two records", () => {
-        const shell = new Shell(START).has("data/forced").has("data/life", "0 a");
-        assert.deepEqual(shell.run("recovery_finish"), NOTHING);
-        assert.equal(shell.file("data/life"), "0 a");
-    });
-
     it("is not published before the disk has that generation", () => {
         const shell = new Shell(START).has("data/unnoted", "0 a").clusterState("formed c1", "recovery-begun 0 a");
         assert.deepEqual(shell.run("cluster_state_read\nrecovery_publish"), NOTHING);

@@ -159,7 +159,7 @@ describe("a volume from another namespace", () => {
     });
 
     it("belongs to this namespace once it has a new member or restored data", () => {
-        for (const call of ["disk_record_member a0", "cluster_state_read; restore_retire_old_data"]) {
+        for (const call of ["disk_record_member a0", "cluster_state_read; restore_retire_old_data file"]) {
             const shell = from("original");
             shell.run(call);
             assert.equal(shell.file("data/namespace"), "default", call);

@@ -162,6 +162,7 @@ describe("member/start.sh runs etcd", () => {
     const launches = (shell: Shell, code = "") => {
         const { out } = shell.run(
             `etcd() { echo "$*" >"$STATE_DIR/etcd"; return 7; }
+            env() { shift 2; "$@"; }
             reconcile_loop() { :; }
             file_flush() { :; }
             ${code}
@@ -179,9 +180,19 @@ describe("member/start.sh runs etcd", () => {
         assert.match(launches(planned("restart")).etcd, /--initial-cluster-state=existing/);
     });
 
-    it("with --force-new-cluster during a recovery", () => {
+    it("on the loopback address while its auth may be off, unless it is to stay off", () => {
+        const listensOn = (env: Record<string, string>) => {
+            const shell = planned("new").has("data/default.etcd/unprotected").with(env);
+            return /--listen-client-urls=(\S+)/.exec(launches(shell).etcd)![1];
+        };
+        assert.equal(listensOn({}), "http://127.0.0.1:2379");
+        assert.equal(listensOn({ AUTH: "off" }), "http://0.0.0.0:2379");
+        assert.equal(listensOn({ ADOPT: "yes" }), "http://0.0.0.0:2379");
+    });
+
+    it("with --force-new-cluster and on the private port during a recovery", () => {
         const alone = planned("restart").has("data/recovering", "1 a");
-        assert.match(launches(alone).etcd, /--force-new-cluster/);
+        assert.match(launches(alone).etcd, /--listen-client-urls=http:\/\/127.0.0.1:2377 .*--force-new-cluster/);
         assert.equal(alone.file("data/forced"), "yes");
     });
 

@@ -15,7 +15,6 @@ describe("recovery", () => {
             await cluster.createPods();
             await cluster.allReady();
             const survivor = cluster.pod(1);
-            const id = survivor.file("data/member-id");
             const identity = await cluster.clusterId(survivor);
             await cluster.etcdctl(survivor, ["put", "kept", "yes"]);
             const lost = [cluster.pod(0), cluster.pod(2)];
@@ -29,10 +28,9 @@ describe("recovery", () => {
             // A leader with older scripts looks for the request in the cluster-state ConfigMap.
             assert.equal(await cluster.announced(), "1 first");
             await cluster.allReady();
-            const members = await cluster.settledAt(3);
-            assert.equal(members.find(({ name }) => name === survivor.name)?.id, id);
-            assert.equal(await cluster.clusterId(survivor), identity);
-            assert.equal((await cluster.readClusterState()).recovered, "1 first");
+            await cluster.settledAt(3);
+            const { recovered, formed, "previous-cluster-ids": previous } = await cluster.readClusterState();
+            assert.deepEqual([recovered, formed, previous], ["1 first", await cluster.clusterId(survivor), identity]);
             await cluster.waitFor("the announcement to be removed", async () => !(await cluster.announced()));
             for (const pod of cluster.pods) {
                 assert.equal(await cluster.etcdctl(pod, ["get", "kept", "--print-value-only"]), "yes");

@@ -25,8 +25,8 @@ const epochPublished = (cluster: Cluster, pod: FakePod) =>
 
 /** Leaves all pods stopped, with their volumes rolled back to before a restart. */
 async function rollBackAll(cluster: Cluster): Promise<void> {
-    await Promise.all(cluster.pods.map((pod) => epochPublished(cluster, pod)));
-    await Promise.all(cluster.pods.map((pod) => pod.delete()));
+    await Promise.all(cluster.live().map((pod) => epochPublished(cluster, pod)));
+    await Promise.all(cluster.live().map((pod) => pod.delete()));
     const rollBack = cluster.pods.map(copyOf);
     await cluster.createPods();
     await cluster.allReady();
@@ -78,16 +78,22 @@ describe("a rolled-back volume", () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
-            const before = await cluster.settledAt(3);
-            await cluster.etcdctl(cluster.pod(0), ["put", "early", "yes"]);
+            await cluster.settledAt(3);
+            // The first volume is the oldest, and the second has the lowest ordinal among the newest.
+            await epochPublished(cluster, cluster.pod(0));
+            await cluster.pod(0).delete();
+            await cluster.allReady(1, 2);
+            await cluster.etcdctl(cluster.pod(1), ["put", "early", "yes"]);
+            await cluster.sameData();
             await rollBackAll(cluster);
             await cluster.acceptVolumes("left from the last time");
             await cluster.createPods();
             await waitUntilFenced(cluster);
             await cluster.acceptVolumes("restored on purpose");
             await cluster.allReady();
-            assert.deepEqual(await cluster.settledAt(3), before, "the same members");
-            assert.equal(await cluster.etcdctl(cluster.pod(1), ["get", "early", "--print-value-only"]), "yes");
+            await cluster.settledAt(3);
+            assert.match((await cluster.readClusterState()).recovered!, /^1 accepted-/);
+            assert.equal(await cluster.etcdctl(cluster.pod(0), ["get", "early", "--print-value-only"]), "yes");
         });
     });
 
@@ -120,10 +126,8 @@ describe("a rolled-back volume", () => {
             await waitUntilFenced(cluster);
             await cluster.ask("1 first");
             await cluster.allReady();
-            const idOf = (members: typeof before, { name }: FakePod) => members.find((each) => each.name === name)?.id;
             const after = await cluster.settledAt(3);
-            const kept = cluster.pods.filter((pod) => idOf(after, pod) === idOf(before, pod));
-            assert.deepEqual(kept, [cluster.pod(1)], "the others must join as new members");
+            assert.ok(!after.some(({ id }) => before.some((each) => each.id === id)), "all members must be new");
             await cluster.sameData();
         });
     });

@@ -80,9 +80,8 @@ export function unjustifiedQuarantine(history: History): Violation[] {
         const replaced =
             otherLists.length > 0 &&
             history.rolledBack.some((each) => each.pod === pod && each.member === member && each.at < at);
-        const restored = recoveries.some(
-            (each) => each.pod === pod && each.snapshot !== undefined && each.done > at - 5000,
-        );
+        // Every recovery replaces the data directory of its own member.
+        const restored = recoveries.some((each) => each.pod === pod && each.done > at - 5000);
         // If the survivor is itself being scaled away, no client may have read its member list.
         const superseded = recoveries.some((each) => each.pod !== pod && !each.stale && each.done < at);
         return verified || restored || superseded || replaced

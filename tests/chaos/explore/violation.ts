@@ -24,8 +24,20 @@ export interface Carried extends Asked {
     done: number;
 }
 
-export function carriedOut({ asked, disks }: History): Carried[] {
-    return asked.flatMap((each) => {
+/** With acceptVolumes, the pods choose the request, so it is known only from the disk that has carried it out. */
+function acceptedRequests({ disks }: History): Asked[] {
+    const origins = disks.filter(({ pod, generation }) => generation.startsWith(`${pod} accepted-`));
+    return [...groupBy(origins, ({ generation }) => generation)].map(([request, [first]]) => ({
+        request,
+        pod: first!.pod,
+        at: first!.at,
+        stale: false,
+    }));
+}
+
+export function carriedOut(history: History): Carried[] {
+    const { asked, disks } = history;
+    return [...asked, ...acceptedRequests(history)].flatMap((each) => {
         const seen = disks.find(
             ({ pod, generation, at }) => pod === each.pod && generation === each.request && at >= each.at,
         );

@@ -130,8 +130,11 @@ export const SCENARIOS: Scenario[] = [
             const lost = cluster.pod(0);
             await lost.vanish();
             lost.wipeData();
-            await cluster.ask(`1 request-${++requests}`);
+            const request = `1 request-${++requests}`;
+            await cluster.ask(request);
             await lost.create();
+            await cluster.waitFor("a new recovery generation", () => cluster.pod(1).file("data/life") === request);
+            world.expectAnotherIdentity();
             await world.settled(2);
         },
     },

@@ -374,7 +374,7 @@ export class Backup {
         fs.appendFileSync(this.pod.path("work/facts"), `request ${request}\n${facts}`);
         assert.equal(await this.run("prepare"), 0, this.verdict + this.pod.said);
         const archive = this.pod.path("work/member.tar");
-        await promisify(execFile)("tar", ["-cf", archive, "-C", this.pod.path("work/proof"), "member"]);
+        await promisify(execFile)("tar", ["-cf", archive, "-C", this.pod.path("work/proof"), "."]);
         const [ordinal, , name] = request.split(" ");
         for (const [args, input] of [[["unpack", "0"], archive], [["accept", name!]]] as const) {
             const command = ["/toolbox/sh", "/scripts/member/receive.sh", ...args, "copy"];

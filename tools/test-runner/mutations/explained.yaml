@@ -26,7 +26,7 @@
 - id: member/reconcile/reconcile.sh:reconcile_round:7:true
   line: if [ -e "$STATE_DIR/recovery-since" ]; then rm -f "$STATE_DIR/recovery-since"; fi
   why: rm -f does nothing to a file that is not there; the test only saves a process in each round
-- id: member/reconcile/reconcile.sh:reconcile_round:10:true
+- id: member/reconcile/reconcile.sh:reconcile_round:9:true
   line: if [ -e "$DATA_ROOT/joining" ]; then rm -f "$DATA_ROOT/joining"; fi
   why: rm -f does nothing to a file that is not there; the test only saves a process in each round
 - id: member/bootstrap/learner.sh:learner_slot_is_free:2:false

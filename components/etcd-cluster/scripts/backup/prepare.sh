@@ -41,6 +41,8 @@ main() {
     if ! stays_without_auth && ! root_reset "$CLIENT_PORT"; then
         step_fail login "cannot replace the root password in the backup: $CTL_ERROR"
     fi
+    # The member then turns auth on before it serves; see member/protect.sh.
+    if [ "$(etcd_anonymous_read "$RESTORED_URL")" != refused ]; then file_write "$WORK_DIR/proof/unprotected" yes; fi
     stop_etcd
     trim_wal
     facts_set prepared yes
@@ -76,7 +78,7 @@ restore_for() {
     # Reading the revision from the file takes a pass over all of it.
     revision=$(facts_get revision)
     if [ -z "$revision" ]; then
-        snapshot_etcdutl snapshot status "$SNAPSHOT" >"$STATE_DIR/snapshot-status" 2>"$SCRATCH_DIR/snapshot-error" || return 1
+        snapshot_read_status "$SNAPSHOT" || return 1
         revision=$(snapshot_revision)
     fi
     snapshot_restore_member "$SNAPSHOT" "$WORK_DIR/proof" "$SET_NAME-$1" "$(pod_peer_url "$1")" "$2" \

@@ -41,6 +41,7 @@ env_use_state_dir() {
 env_use_state_dir "${STATE_DIR:-/state}"  # a volume in memory, which lives as long as the pod
 COMMAND_NAME=$REQUEST_NAME-command        # the ConfigMap with the request of the etcd-cluster command
 DATA_DIR=$DATA_ROOT/default.etcd
+DATABASE=$DATA_DIR/member/snap/db
 PASSWORD_FILE=$SECRETS_DIR/root-password/$PASSWORD_KEY
 ORDINAL=${POD_NAME##*-}
 TLS_CA=$TLS_DIR/ca.crt

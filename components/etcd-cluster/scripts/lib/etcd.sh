@@ -41,6 +41,20 @@ etcd_ctl_anonymous() {
         "$@" >/dev/null 2>"$SCRATCH_DIR/ctl-error.$$"
 }
 
+# etcd_anonymous_read ENDPOINT [FLAG]: prints allowed, refused or unknown.
+etcd_anonymous_read() {
+    local endpoint="$1"
+    shift
+    if etcd_ctl_anonymous "$endpoint" get --limit=1 --keys-only / "$@"; then
+        echo allowed
+    else
+        case $(etcd_ctl_error) in
+            *'user name is empty') echo refused ;;
+            *) echo unknown ;;
+        esac
+    fi
+}
+
 # etcd_ctl_error: prints etcdctl's last error line, skipping the JSON log of its client library.
 etcd_ctl_error() {
     local text

@@ -15,6 +15,11 @@ snapshot_error_line() {
     printf '%s' "${text:-no error was reported}"
 }
 
+# snapshot_read_status FILE: checks the structure of a snapshot or a database, and writes the file snapshot-status.
+snapshot_read_status() {
+    snapshot_etcdutl snapshot status "$1" >"$STATE_DIR/snapshot-status" 2>"$SCRATCH_DIR/snapshot-error"
+}
+
 # snapshot_check FILE: prints what is wrong with a snapshot, or nothing. A snapshot ends with the SHA-256 of its content, which
 # exposes a truncated or damaged file, or a plain copy of a database.
 snapshot_check() {
@@ -24,7 +29,7 @@ snapshot_check() {
         printf '%s has no hash at its end: it is truncated or not a snapshot' "$1"
     elif [ "$(head -c $((size - 32)) "$1" | sha256sum | cut -c 1-64)" != "$(tail -c 32 "$1" | hexdump -v -e '/1 "%02x"')" ]; then
         printf '%s is damaged: its content does not match its hash' "$1"
-    elif ! snapshot_etcdutl snapshot status "$1" >"$STATE_DIR/snapshot-status" 2>"$SCRATCH_DIR/snapshot-error"; then
+    elif ! snapshot_read_status "$1"; then
         printf '%s cannot be read: %s' "$1" "$(snapshot_error_line "$SCRATCH_DIR/snapshot-error")"
     else
         awk -F ', ' -v file="$1" 'NF > 2 { print file " (revision " $2 ", " $3 " keys)" }' "$STATE_DIR/snapshot-status" >"$STATE_DIR/snapshot-content"

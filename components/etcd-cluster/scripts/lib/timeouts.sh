@@ -57,4 +57,6 @@ VETO_POLL_SECONDS=$((VETO_SECONDS * 2 / 5))  # every member polls at least twice
 VETO_OUTAGE_SECONDS=$((VETO_SECONDS / 4))    # a longer outage of the API server may have prevented a veto, so the period restarts
 AGREEMENT_SECONDS=$((VETO_SECONDS * 3 / 4))  # no recovery can have begun this soon after the cluster state named this generation
 MISMATCH_SECONDS=$((VETO_SECONDS / 2))       # the leader's time to repair a wrong cluster state, before a member is fenced
+ACCEPT_SECONDS=$VETO_SECONDS                 # after a majority of the accepted volumes has reported, the others may still be starting
+COPY_RETRY_SECONDS=10                        # between two attempts to copy the database, each of which may fill the volume
 EPOCH_SECONDS=600                            # a rollback to a volume snapshot that is younger than this may go undetected

@@ -42,9 +42,9 @@ disk_record_member_id() {
     if [ "$LINE" != "$SERVER_ID" ]; then file_write_durable "$DATA_ROOT/member-id" "$SERVER_ID"; fi
 }
 
-# disk_forget_member: removes the state files of a member whose data is gone.
+# disk_forget_member: removes the state files of a member whose data directory is gone. `inherited` stays for a recovery's copy of it.
 disk_forget_member() {
-    rm -f "$DATA_ROOT/member-id" "$DATA_ROOT/cluster-id" "$DATA_ROOT/epoch" "$DATA_ROOT/held" "$DATA_ROOT/newer-life" "$DATA_ROOT/joining" "$DATA_ROOT/recovering" "$DATA_ROOT/forced" "$DATA_ROOT/inherited"
+    rm -f "$DATA_ROOT/member-id" "$DATA_ROOT/cluster-id" "$DATA_ROOT/epoch" "$DATA_ROOT/held" "$DATA_ROOT/newer-life" "$DATA_ROOT/joining" "$DATA_ROOT/recovering" "$DATA_ROOT/forced"
 }
 
 # disk_nonce: prints the random value that identifies this volume, and creates it on first use.

@@ -15,7 +15,7 @@
 
 PRIVATE_PORT=2377
 PRIVATE_URL=http://$LOCAL_ADDRESS:$PRIVATE_PORT
-INHERITED=''      # the step for which etcd was started on the loopback port
+INHERITED=''      # the step for which etcd was started on the loopback port; or `recovery`, see recovery/recovery.sh
 
 # inherit_mark STEP: records STEP in the file `inherited`.
 inherit_mark() {
@@ -32,10 +32,10 @@ inherit_finish() {
     if [ -z "$(inherit_pending)" ]; then return 0; fi
     if [ "$INHERITED" = log ]; then
         # A linearizable read waits until the log is applied.
-        if ! etcd_has_quorum; then return 0; fi
+        etcd_has_quorum && protect_mark_if_open "$PRIVATE_URL" || return 0
         rm -f "$DATA_ROOT/inherited"
     elif root_reset "$PRIVATE_PORT" && inherit_disarm_alarms; then
-        inherit_mark unverified || return 0
+        protect_mark_if_open "$PRIVATE_URL" && inherit_mark unverified || return 0
     else
         log_reason unready-password-unusable "NOT READY: the data of this $INHERITED does not have the stack's root password yet: $CTL_ERROR. The data is safe."
         return 0

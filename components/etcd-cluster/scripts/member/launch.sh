@@ -2,7 +2,7 @@
 # shellcheck disable=SC2034 # other modules read these globals
 # Starts etcd and builds its flags.
 #
-# Sets: ETCD INHERITED RECONCILER
+# Sets: ETCD INHERITED LOCAL_ONLY RECONCILER
 
 # launch_etcd: runs etcd as planned, with the reconcile loop beside it, and returns etcd's exit status.
 launch_etcd() {
@@ -26,7 +26,8 @@ launch_etcd() {
     relay=$!
     # shellcheck disable=SC2046 # one word per flag; no path contains a space
     set -- $(launch_tls_flags)
-    INHERITED=$(inherit_pending)
+    INHERITED=$(launch_private_step)
+    LOCAL_ONLY=$(if [ -z "$INHERITED" ] && protect_is_pending; then echo yes; fi)
     if [ -n "$INHERITED" ]; then set -- "$@" "$(root_token_flag)"; fi
     {
         # etcd refuses a flag beside the variable of the same name.
@@ -52,14 +53,29 @@ launch_etcd() {
     return "$result"
 }
 
+# launch_private_step: prints the step that needs etcd on the private port, or nothing.
+launch_private_step() {
+    if [ -e "$DATA_ROOT/recovering" ] && ! recovery_is_applied; then echo recovery; else inherit_pending; fi
+}
+
+# launch_asked_for_restart: whether the etcd that has just exited was stopped because its step on the loopback address is done.
+launch_asked_for_restart() {
+    if [ -n "$INHERITED" ]; then
+        [ "$(launch_private_step)" != "$INHERITED" ]
+    else
+        [ -n "$LOCAL_ONLY" ] && ! protect_is_pending
+    fi
+}
+
 # launch_set_initial_check STATE: completes the variable in COMPARE_AT_START, which makes etcd compare its data with its peers
 # before it serves. The check waits 7 s for each silent peer, so members that start together would wait for each other. It is
-# therefore enabled only while a quorum serves without this member. Every quorum includes an ordinal below 5.
+# therefore enabled only while a quorum serves without this member, and not after LOCAL_ONLY, when that quorum is about to restart.
+# Every quorum includes an ordinal below 5.
 launch_set_initial_check() {
     local compared=false
     if [ -z "${COMPARE_AT_START:-}" ]; then return 0; fi
     # shellcheck disable=SC2046 # one word per ordinal
-    if [ "$1" != new ] && [ -n "$(etcd_serving --quick $(pod_other_ordinals 5))" ]; then compared=true; fi
+    if [ "$1" != new ] && [ -z "$LOCAL_ONLY" ] && [ -n "$(etcd_serving --quick $(pod_other_ordinals 5))" ]; then compared=true; fi
     export "$COMPARE_AT_START$compared"
 }
 
@@ -75,6 +91,8 @@ launch_client_urls() {
     local address="$LISTEN_ADDRESS:$CLIENT_PORT"
     if [ -n "$INHERITED" ]; then
         echo "$PRIVATE_URL"
+    elif [ -n "$LOCAL_ONLY" ]; then
+        echo "$LOCAL_CLIENT_URL"
     elif [ -z "$TLS_DIR" ]; then
         echo "http://$address"
     else

@@ -49,7 +49,8 @@ process_wait() {
     local result
     while :; do
         result=0
-        wait "$1" || result=$?
+        # The shell would log "Killed" or "Terminated" for a stop that the scripts asked for.
+        wait "$1" 2>/dev/null || result=$?
         if ! kill -0 "$1" 2>/dev/null; then return "$result"; fi
     done
 }

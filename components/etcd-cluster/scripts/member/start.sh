@@ -7,9 +7,9 @@
 #   2  etcd exited, its data exists, and a snapshot        restore the snapshot
 #      is to be restored on this ordinal
 #   3  a snapshot restore was started                      resume it
-#   4  a recovery from this member's data was started      claim it in the cluster state if it is still valid, until etcd
-#                                                          starts; if it was refused after it changed the data, stay fenced
-#                                                          and quarantine the data once a quorum answers
+#   4  a recovery from this member's data was started      claim it in the cluster state if it is still valid; apply the WAL,
+#                                                          then restore the database; if it was refused after it changed the
+#                                                          data, stay fenced and quarantine the data once a quorum answers
 #   5  a WAL, except for row 6                             read the cluster state once, if the API server answers; fence if it
 #                                                          shows another recovery generation or a volume rollback, or if the data
 #                                                          comes from another namespace; else start
@@ -57,6 +57,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/member/crash.sh"
 . "$SCRIPTS_DIR/member/identity.sh"
 . "$SCRIPTS_DIR/member/takeover.sh"
+. "$SCRIPTS_DIR/member/protect.sh"
 . "$SCRIPTS_DIR/member/inherit.sh"
 . "$SCRIPTS_DIR/member/stall.sh"
 . "$SCRIPTS_DIR/member/leadership.sh"
@@ -73,6 +74,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/member/recovery/veto.sh"
 . "$SCRIPTS_DIR/member/recovery/preflight.sh"
 . "$SCRIPTS_DIR/member/recovery/recovery.sh"
+. "$SCRIPTS_DIR/member/recovery/accept.sh"
 . "$SCRIPTS_DIR/member/recovery/fence.sh"
 . "$SCRIPTS_DIR/member/recovery/restore.sh"
 . "$SCRIPTS_DIR/member/reconcile/round.sh"
@@ -128,6 +130,10 @@ decide() {
         if [ -e "$DATA_ROOT/recovering" ]; then                            # 4
             fence_confirm_recovery
             if [ ! -e "$DATA_ROOT/recovering" ] || [ -e "$DATA_ROOT/restoring" ]; then continue; fi
+            if recovery_is_applied; then
+                restore_own_database
+                continue
+            fi
         fi
         if disk_has_wal; then
             if [ ! -e "$DATA_ROOT/recovering" ]; then                      # 5
@@ -164,7 +170,8 @@ forget_lost_data() {
 # should_restore_snapshot: whether etcd exited and this member is to restore a snapshot. The reconcile loop cannot check this when
 # the data is too damaged for etcd to start, which is when a snapshot is needed.
 should_restore_snapshot() {
-    if [ ! -e "$STATE_DIR/exited" ] || ! disk_has_wal || [ -e "$DATA_ROOT/restoring" ]; then return 1; fi
+    if [ ! -e "$STATE_DIR/exited" ] && ! recovery_is_applied; then return 1; fi
+    if ! disk_has_wal || [ -e "$DATA_ROOT/restoring" ]; then return 1; fi
     cluster_state_read && request_wants_snapshot && preflight_recovery
 }
 
@@ -203,8 +210,7 @@ handle_exit() {
     if [ "$2" -ge "$STABLE_RUN_SECONDS" ]; then PAUSE=1; fi
     data_prune_quarantine || true
     log_phase waiting
-    # inherit_finish has asked for this restart.
-    if [ -n "$INHERITED" ] && [ -z "$(inherit_pending)" ]; then return; fi
+    if launch_asked_for_restart; then return; fi
     log_reason queued "etcd exited on its own with status $1 after $2 s"
     if crash_is_failure "$1"; then crash_report "$1" "$2"; fi
     sleep "$PAUSE" &

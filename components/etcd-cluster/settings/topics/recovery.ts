@@ -52,7 +52,7 @@ export const RECOVERY = {
         details:
             "Writes after the volume snapshots were taken are lost. A value that was already set when a member was fenced has no effect. It is not needed while the cluster has a quorum, because a rolled-back member is then replaced",
         examples: ["2027-01-01", "again"],
-        change: "starts only the fenced members, on their volumes",
+        change: "starts a recovery from the newest of the fenced volumes",
     },
     confirmEmptyCluster: {
         kind: "text",

@@ -594,8 +594,8 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
     /**
      * Any new value, such as a date. Confirms that all volumes were rolled back on purpose. Writes after the volume
      * snapshots were taken are lost. A value that was already set when a member was fenced has no effect. It is not
-     * needed while the cluster has a quorum, because a rolled-back member is then replaced. Changing it starts only the
-     * fenced members, on their volumes.
+     * needed while the cluster has a quorum, because a rolled-back member is then replaced. Changing it starts a
+     * recovery from the newest of the fenced volumes.
      * @default none
      */
     acceptVolumes?: pulumi.Input<string>;

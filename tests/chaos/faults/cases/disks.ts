@@ -100,7 +100,9 @@ export const DISKS: Case[] = [
             await describes(world, 0, /WAITING to join.*no new one is created/);
             await world.stack.configure({ recoverFrom: 2 });
             await world.stack.upped();
-            await renewed(world, [0, 1]);
+            await world.view.settled(3);
+            await world.renamed();
+            await renewed(world, [0, 1, 2]);
             await world.stack.unset("recoverFrom");
             await world.stack.upped();
         },

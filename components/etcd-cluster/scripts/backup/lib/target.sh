@@ -51,7 +51,7 @@ target_send() {
     summing=$!
     rm -f "$SCRATCH_DIR/stream"
     mkfifo "$SCRATCH_DIR/stream"
-    tar -c -C "$WORK_DIR/proof" member >"$SCRATCH_DIR/stream" &
+    tar -c -C "$WORK_DIR/proof" . >"$SCRATCH_DIR/stream" &
     target_receive "$SCRATCH_DIR/stream" unpack "$(target_needed_kb)" "$POD_UID" >"$SCRATCH_DIR/there" || sent=no
     if ! wait "$summing" || [ "$sent" = no ]; then return 1; fi
     KUBE_ERROR='the copy has the wrong checksum'

@@ -109,6 +109,6 @@ bootstrap_init_cluster_state() {
 # bootstrap_plan SIZE: plans a start with the static member list.
 bootstrap_plan() {
     log_reason starting "bootstrapping a new cluster of $1 members"
-    disk_record_member "$(bootstrap_member_id)" || return 1
+    disk_record_member "$(bootstrap_member_id)" && protect_mark "$DATA_DIR" || return 1
     plan_write new "$(bootstrap_initial_cluster "$1")" "$(bootstrap_token)"
 }

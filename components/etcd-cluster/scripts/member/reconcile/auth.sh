@@ -21,7 +21,7 @@ auth_verify() {
     fi
     case $(auth_anonymous_read) in
         allowed)
-            if [ "$AUTH" = off ] || adoption_in_progress; then
+            if ! protect_is_required; then
                 address_is_reachable && inherit_mark_verified && file_write "$STATE_DIR/auth-verified" open
                 return
             fi
@@ -48,6 +48,15 @@ auth_verify() {
     if ! inherit_mark_verified || ! v2_verify_auth; then return 1; fi
     file_write "$STATE_DIR/auth-verified" "$secret"
     log 'auth is on: anonymous reads are refused and root can log in'
+}
+
+# auth_protect: one attempt to turn auth on while etcd listens only on the loopback address; see ../protect.sh. Its reads need no
+# quorum, because the other members restart as soon as auth is on.
+auth_protect() {
+    if [ "$(auth_anonymous_read --consistency=s)" != refused ]; then
+        if ! round_is_my_turn || ! auth_enable || [ "$(auth_anonymous_read --consistency=s)" != refused ]; then return 1; fi
+    fi
+    v2_verify_auth && protect_finish
 }
 
 # auth_password_is_usable: whether root may be given the password in the Secret. Otherwise it sets the status.
@@ -87,16 +96,9 @@ auth_kept_volumes_hint() {
     if auth_may_inherit && keep=$(kept_command); then printf ' If the volumes are those of a destroyed stack, run "%s" instead.' "$keep"; fi
 }
 
-# auth_anonymous_read: prints allowed, refused or unknown.
+# auth_anonymous_read [FLAG]: prints allowed, refused or unknown.
 auth_anonymous_read() {
-    if etcd_ctl_anonymous "$LOCAL_CLIENT_URL" get --limit=1 --keys-only /; then
-        echo allowed
-    else
-        case $(etcd_ctl_error) in
-            *'user name is empty') echo refused ;;
-            *) echo unknown ;;
-        esac
-    fi
+    etcd_anonymous_read "$LOCAL_CLIENT_URL" "$@"
 }
 
 # auth_enable: creates the root user and role and enables auth; each step is idempotent. The cluster-state ConfigMap records the

@@ -40,9 +40,8 @@ reconcile_round() {
     fi
     # The next quorum loss gets a full veto period.
     if [ -e "$STATE_DIR/recovery-since" ]; then rm -f "$STATE_DIR/recovery-since"; fi
-    recovery_finish || return 1
-    if [ -n "$INHERITED" ]; then
-        inherit_finish
+    if [ -n "$INHERITED$LOCAL_ONLY" ]; then
+        reconcile_before_serving
         return 1
     fi
     if [ -e "$DATA_ROOT/joining" ]; then rm -f "$DATA_ROOT/joining"; fi
@@ -66,6 +65,15 @@ reconcile_round() {
     address_update_peer_url || return 1
     data_prune_quarantine
     scale_down_reconcile
+}
+
+# reconcile_before_serving: tries the step for which etcd was started on the loopback address. Each restarts etcd when it is done.
+reconcile_before_serving() {
+    case $INHERITED in
+        '') auth_protect ;;
+        recovery) recovery_apply_wal ;;
+        *) inherit_finish ;;
+    esac
 }
 
 # reconcile_is_joining: whether this member has never shown that it is a voter. etcd does not know that it is a learner until the

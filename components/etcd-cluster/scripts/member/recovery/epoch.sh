@@ -88,5 +88,11 @@ epoch_rollback_accepted() {
     case $(file_read "$DATA_ROOT/held") in
         '' | *" $value") return 1 ;;
     esac
-    log "accepting the rolled-back volume (acceptVolumes: $value): epoch $(epoch_on_volume), last seen at $(epoch_last_seen)"
+}
+
+# epoch_accepted_request: prints the recovery request that acceptVolumes stands for on this volume. Prints nothing once any recovery
+# has begun, so that one value cannot replace a recovered cluster again.
+epoch_accepted_request() {
+    if [ -z "$(cluster_state_get accept-volumes)" ] || generation_differs; then return 0; fi
+    echo "$ORDINAL accepted-$(echo "$(cluster_state_get accept-volumes) $(disk_generation)" | sha256sum | cut -c 1-12)"
 }

@@ -108,9 +108,10 @@ fence_report_generation() {
     log_reason held-generation "HELD: ConfigMap $CLUSTER_STATE_NAME says that the cluster was recovered from another member's disk ($(generation_current), cluster $(cluster_state_get formed)), and no recovered member answers. etcd stays stopped to prevent split brain. No data was changed. $POD_NAME rejoins once the recovered cluster serves. If that cluster is lost or never existed, correct the ConfigMap or recover from this ordinal. See docs/disaster-recovery.md, 'Fenced members after a recovery'."
 }
 
-# fence_await_rollback: runs after fence_await_generation and waits while the volume is rolled back. Returns when etcd may start,
-# the data is superseded, or a recovery has begun.
+# fence_await_rollback: runs after fence_await_generation and waits while the volume is rolled back. Returns when the data is
+# superseded, or a recovery has begun.
 fence_await_rollback() {
+    local step
     if [ -e "$STATE_DIR/superseded" ] || disk_recovery_started; then return 0; fi
     while epoch_is_rolled_back; do
         FENCE_HINT=''
@@ -120,7 +121,8 @@ fence_await_rollback() {
                 data_mark_superseded "the volume of $POD_NAME was rolled back (epoch $(epoch_on_volume), last seen at $(epoch_last_seen)) and the other members have a quorum; replacing the member"
                 return
             fi
-            if epoch_rollback_accepted || fence_try_recovery fence_report_rollback; then return; fi
+            if epoch_rollback_accepted; then step=accept_step; else step=fence_report_rollback; fi
+            if fence_try_recovery "$step" || disk_recovery_started; then return; fi
             sleep 2
         fi
         cluster_state_await held-rolled-back "HELD: the volume of $POD_NAME was rolled back, so etcd stays stopped"

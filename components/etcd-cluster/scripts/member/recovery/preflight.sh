@@ -74,6 +74,7 @@ preflight_obstacle() {
         # etcd would remove all voters and then crash, at this start and every later one.
         if [ -e "$DATA_ROOT/joining" ]; then echo "$POD_NAME was still joining and never became a voter; choose another ordinal or a snapshot"; fi
         if disk_is_from_other_namespace; then echo "the data of $POD_NAME comes from another namespace; restore a snapshot of it instead"; fi
+        if [ -e "$DATABASE" ] && [ -z "${ETCD_ENABLE_V2:-}" ]; then snapshot_file_space_problem "$DATABASE"; fi
         return 0
     fi
     problem=$(password_problem)

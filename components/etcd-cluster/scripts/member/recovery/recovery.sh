@@ -2,10 +2,13 @@
 # Recovery from permanent quorum loss: one member restarts as a cluster of one, and the others rejoin it. preflight.sh decides
 # whether it may start; this module carries it out and records its progress.
 #
+# Clients may have seen revisions that this member lacks. Only a snapshot restore can raise the revision, and it ignores the WAL. So
+# etcd first applies the WAL, with --force-new-cluster and on the private port. restore.sh then restores the member's own database.
+#
 #   on the volume   meaning
 #   restoring       a snapshot restore has begun; see restore.sh
 #   recovering      a recovery from the local data has begun
-#   forced          etcd may have run with --force-new-cluster, which cannot be undone
+#   forced          etcd may have run with --force-new-cluster, which cannot be undone; `applied` once the database has the WAL
 #   life            the recovery generation of this disk
 #   unnoted         the generation started here and is not in the cluster-state ConfigMap yet
 #
@@ -41,13 +44,23 @@ recovery_claim() {
                 # The request was withdrawn before anything changed.
                 cluster_state_compare_and_set '"recovery-begun":null' || true
             fi
-        elif [ "$(request_pending)" != "$REQUEST" ] || etcd_others_have_quorum "$(cluster_state_max_members)"; then
+        elif ! recovery_is_requested || etcd_others_have_quorum "$(cluster_state_max_members)"; then
             return 1
         elif cluster_state_compare_and_set "\"recovery-begun\":\"$REQUEST\""; then
             return 0
         fi
         sleep 1
     done
+}
+
+# recovery_is_requested: whether the user still asks for REQUEST, directly or with acceptVolumes.
+recovery_is_requested() {
+    [ "$(request_pending)" = "$REQUEST" ] || [ "$(epoch_accepted_request)" = "$REQUEST" ]
+}
+
+# recovery_is_applied: whether a recovery has written the WAL to the database, which only has to be restored.
+recovery_is_applied() {
+    [ "$(file_read "$DATA_ROOT/forced")" = applied ]
 }
 
 # recovery_is_irreversible: whether etcd may have started alone on the old data, or that data was moved away for a snapshot.
@@ -66,14 +79,21 @@ recovery_start_generation() {
     file_write_durable "$DATA_ROOT/unnoted" "$1" && file_write_durable "$DATA_ROOT/life" "$1"
 }
 
-# recovery_finish: once etcd leads alone, ensures that it is never forced again. Does nothing for the previous etcd process, which
-# may see its quorum return while it is being stopped.
-recovery_finish() {
-    if [ ! -e "$DATA_ROOT/recovering" ] || [ ! -e "$DATA_ROOT/forced" ]; then return 0; fi
-    recovery_start_generation "$(cat "$DATA_ROOT/recovering")" || return 1
-    rm -f "$DATA_ROOT/recovering" "$DATA_ROOT/forced"
-    file_flush "$DATA_ROOT"
-    log "recovered: member $SERVER_ID is a cluster of one, and the others may join"
+# recovery_apply_wal: one attempt to end the step on the private port. The linearizable read waits until the WAL is applied, and
+# etcd commits its database before it computes a hash.
+recovery_apply_wal() {
+    etcd_has_quorum && protect_mark_if_open "$PRIVATE_URL" || return 1
+    # A restore would drop the keys of the v2 API, so such data is used as it is.
+    if [ -n "${ETCD_ENABLE_V2:-}" ]; then
+        recovery_start_generation "$(cat "$DATA_ROOT/recovering")" && recovery_cancel || return 1
+    elif root_post "$PRIVATE_PORT" maintenance/hash '{}' >/dev/null; then
+        file_write_durable "$DATA_ROOT/forced" applied || return 1
+    else
+        log_reason restoring "RECOVERY from the data of $POD_NAME is waiting for etcd to write its database: $CTL_ERROR"
+        return 1
+    fi
+    log_reason restoring "RECOVERY from the data of $POD_NAME: the WAL is applied"
+    kill "$ETCD"
 }
 
 # recovery_publish: writes the completed request to the ConfigMap, even if it was withdrawn since, but never over a later
@@ -86,7 +106,7 @@ recovery_publish() {
         log "this member's recovery ($generation) was superseded by a later one"
         return 0
     fi
-    # A restored snapshot has a new cluster ID.
+    # Restored data has a new cluster ID.
     cluster_state_compare_and_set "\"formed\":\"$(disk_query_cluster_id)\",\"recovered\":\"$generation\",\"recovery-begun\":null" && cluster_state_read || return 1
     rm -f "$DATA_ROOT/unnoted"
     recovery_delete_fetched_backup "$generation"

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Restores a snapshot file on this pod's volume as a cluster of one. preflight.sh decides whether it may start. Every step can be
-# killed and resumed:
+# Restores a snapshot file on this pod's volume as a cluster of one. preflight.sh decides whether it may start. A request without a
+# file restores the member's own database; see recovery.sh. Every step can be killed and resumed:
 #
 #   on the volume   meaning
 #   FILE            the snapshot, which is only read; or the data directory from the restore Job, which becomes `restored`
@@ -41,6 +41,12 @@ restore_await_backup() {
     done
 }
 
+# restore_own_database: continues a recovery from this member's data, once its database has everything in the WAL.
+restore_own_database() {
+    file_write_durable "$DATA_ROOT/restoring" "$(cat "$DATA_ROOT/recovering")"
+    restore_resume
+}
+
 # restore_to_staging FILE: creates the new data directory beside the old one.
 restore_to_staging() {
     local paths
@@ -51,17 +57,34 @@ restore_to_staging() {
         return
     fi
     if [ "$(snapshot_file_space_left "$1" keep)" -lt 0 ]; then rm -rf "$DATA_ROOT/set-aside"; fi
-    snapshot_restore_member "$1" "$DATA_ROOT/restored.part" "$POD_NAME" "$(pod_peer_url "$ORDINAL")" "$REQUEST" "$(restore_revision_bump "$1")" || return 1
+    if [ "$1" = "$DATABASE" ]; then restore_copy_database; else restore_copy "$1"; fi || return 1
     # shellcheck disable=SC2086 # one word per path; etcd's paths contain no spaces
     paths=$(find "$DATA_ROOT/restored.part") && file_flush $paths &&
         mv "$DATA_ROOT/restored.part" "$DATA_ROOT/restored" &&
         file_flush "$DATA_ROOT"
 }
 
-# restore_revision_bump FILE: prints the amount to add to the snapshot's revision.
+# restore_copy FILE [FLAG]: creates restored.part from FILE, with a higher revision.
+restore_copy() {
+    local file="$1"
+    shift
+    snapshot_restore_member "$file" "$DATA_ROOT/restored.part" "$POD_NAME" "$(pod_peer_url "$ORDINAL")" "$REQUEST" "$(restore_revision_bump "$file")" "$@"
+}
+
+# restore_copy_database: restore_copy for the member's database. That has no hash, and may be the only one, so the copy is checked
+# before it replaces the original.
+restore_copy_database() {
+    local copy="$DATA_ROOT/restored.part"
+    rm -f "$DATA_DIR"/member/wal/*.tmp
+    snapshot_read_status "$DATABASE" && restore_copy "$DATABASE" --skip-hash-check || return 1
+    snapshot_read_status "$copy/member/snap/db" || return 1
+    if [ -e "$DATA_DIR/unprotected" ]; then protect_mark "$copy"; fi
+}
+
+# restore_revision_bump FILE: prints the amount to add to the file's revision.
 restore_revision_bump() {
     # This call writes snapshot-status. Its result is cached, unless the pod was recreated.
-    snapshot_file_problem "${1##*/}" >/dev/null
+    if [ "$1" != "$DATABASE" ]; then snapshot_file_problem "${1##*/}" >/dev/null; fi
     snapshot_revision_bump "$(snapshot_revision)" "$(if request_had_high_revisions; then echo yes; fi)"
 }
 
@@ -72,18 +95,43 @@ restore_cancel() {
     file_flush "$DATA_ROOT"
 }
 
-# restore_record_failure FILE: caches why FILE cannot be restored, until it changes or snapshot_file_should_recheck succeeds.
-restore_record_failure() {
+# restore_give_up FILE: cancels a restore whose data directory cannot be created. For a snapshot, it caches the cause until the file
+# changes or snapshot_file_should_recheck succeeds. A recovery is irreversible by now, and is tried again.
+restore_give_up() {
+    local error
+    error=$(snapshot_error_line "$SCRATCH_DIR/snapshot-error")
+    if [ "$1" = "$DATABASE" ]; then
+        restore_cancel
+        log_reason wait-recovery-blocked "RECOVERY from the data of $POD_NAME is blocked: its database cannot be copied ($error). The data is kept, and the copy is tried again. If the volume is full, raise storageSize; otherwise restore a backup. See docs/disaster-recovery.md, 'Quorum lost'."
+        sleep "$COPY_RETRY_SECONDS"
+        return
+    fi
     clock_every 0 recheck-snapshot || true
-    file_write "$STATE_DIR/snapshot-problem" "$1 cannot be restored: $(snapshot_error_line "$SCRATCH_DIR/snapshot-error")"
+    file_write "$STATE_DIR/snapshot-problem" "$1 cannot be restored: $error"
     snapshot_file_fingerprint "$1" >"$STATE_DIR/snapshot-mark" || true
+    restore_cancel
 }
 
-# restore_retire_old_data: quarantines the old data and removes its records. The epoch continues from the ConfigMap in which the
+# restore_record_lineage FILE: records the cluster IDs whose backups and archive the new cluster continues. A snapshot continues none.
+restore_record_lineage() {
+    local own ids=''
+    if [ "$1" = "$DATABASE" ]; then
+        own=$(file_read "$DATA_ROOT/cluster-id")
+        ids=$(cluster_state_get previous-cluster-ids | tr -cd '0-9a-f ')
+        # Before a kill, this step may have run already.
+        if [ -z "$own" ] || [ "${ids%% *}" = "$own" ]; then return 0; fi
+        if [ "$own" = "$(cluster_state_cluster_id)" ]; then ids=$own${ids:+ $ids}; else ids=$own; fi
+    fi
+    cluster_state_ensure previous-cluster-ids "$ids"
+}
+
+# restore_retire_old_data FILE: quarantines the old data and removes its records. The epoch continues from the ConfigMap in which the
 # recovery was claimed; with a lower epoch this volume would look rolled back.
 restore_retire_old_data() {
     # Keep even a learner's data, because no other member has a copy.
     rm -f "$DATA_ROOT/joining"
+    # Data that the restored directory has too must not replace an earlier copy, which may be unique.
+    if [ "$1" = "$DATABASE" ] && [ -d "$DATA_ROOT/set-aside" ]; then rm -rf "$DATA_DIR"; fi
     if [ -d "$DATA_DIR" ]; then data_quarantine; fi
     disk_forget_member
     epoch_increment
@@ -91,16 +139,28 @@ restore_retire_old_data() {
     disk_record_owner
 }
 
+# restore_mark_next_steps FILE: records what the restored data needs before it serves clients.
+restore_mark_next_steps() {
+    case $1 in
+        "$DATABASE") ;;
+        # The restore Job has already set this stack's root password in a backup that it prepared.
+        "$DATA_ROOT/backup-$(request_nonce "$REQUEST").db") inherit_mark unverified ;;
+        *) inherit_mark snapshot ;;
+    esac
+    # A snapshot has no v2 data, so v2 auth is off.
+    if [ -n "${ETCD_ENABLE_V2:-}" ]; then protect_mark "$DATA_ROOT/restored"; fi
+}
+
 # restore_resume: continues a restore from wherever it stopped. etcd must not be running.
 restore_resume() {
     local file
     REQUEST=$(file_read "$DATA_ROOT/restoring")
     file=$DATA_ROOT/$(request_snapshot_name "$REQUEST")
+    if [ "$file" = "$DATA_ROOT/" ]; then file=$DATABASE; fi
     if [ "$(disk_generation)" != "$REQUEST" ]; then
         cluster_state_await wait-api 'WAITING to continue the requested recovery'
         if [ ! -d "$DATA_ROOT/restored" ] && ! restore_to_staging "$file"; then
-            restore_record_failure "$file"
-            restore_cancel
+            restore_give_up "$file"
             return
         fi
         if ! recovery_claim; then
@@ -108,9 +168,9 @@ restore_resume() {
             restore_cancel
             return
         fi
-        restore_retire_old_data
-        # The restore Job has already set this stack's root password in a backup that it prepared.
-        if [ "${file##*/}" = "backup-$(request_nonce "$REQUEST").db" ]; then inherit_mark unverified; else inherit_mark snapshot; fi
+        restore_record_lineage "$file"
+        restore_retire_old_data "$file"
+        restore_mark_next_steps "$file"
         recovery_start_generation "$REQUEST"
     fi
     if [ -d "$DATA_ROOT/restored" ]; then mv "$DATA_ROOT/restored" "$DATA_DIR"; fi

@@ -1,6 +1,8 @@
 #!/bin/sh
 # Checks a snapshot file on the volume before a restore. The file is only read.
 
+SMALL_FILES_KB=1024      # the Raft snapshot and the directories of restored data
+
 # snapshot_file_fingerprint FILE: prints a value that changes when the file is replaced.
 snapshot_file_fingerprint() {
     stat -c '%i %s %Y' "$1"
@@ -37,16 +39,37 @@ snapshot_file_problem() {
     fi
     if [ -n "$(file_read "$STATE_DIR/snapshot-problem")" ]; then
         file_read "$STATE_DIR/snapshot-problem"
-    elif [ "$(snapshot_file_space_left "$file")" -lt 0 ]; then
-        printf 'the volume lacks %s MB to restore %s beside the existing data, which is kept until the restore is complete. %s' $((1 - $(snapshot_file_space_left "$file") / 1024)) "$file" "$NO_SPACE_HINT"
+    else
+        snapshot_file_space_problem "$file"
     fi
+}
+
+# snapshot_file_space_problem FILE: prints why there is no space to restore FILE, or nothing.
+snapshot_file_space_problem() {
+    local left
+    left=$(snapshot_file_space_left "$1")
+    if [ "$left" -ge 0 ]; then return 0; fi
+    printf 'the volume lacks %s MB to restore %s beside the existing data, which is kept until the restore is complete. %s' $((1 - left / 1024)) "$1" "$NO_SPACE_HINT"
 }
 
 # snapshot_file_space_left FILE [keep]: prints the KB left free after a restore. Quarantined data counts as free, unless `keep`.
 snapshot_file_space_left() {
     local free needed spare=0
     free=$(df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $4 }')
-    needed=$(($(stat -c %s "$1") / 1024 + RESTORE_OVERHEAD_KB))
+    needed=$(($(stat -c %s "$1") / 1024 + $(snapshot_file_overhead "$1")))
     if [ "${2:-}" != keep ] && [ -d "$DATA_ROOT/set-aside" ]; then spare=$(du -sk "$DATA_ROOT/set-aside" | cut -f 1); fi
     echo $((free + spare - needed))
+}
+
+# snapshot_file_overhead FILE: prints the KB that a restore needs besides the copy of FILE. A recovery needs no more than a
+# defragmentation: its one WAL file takes the place of the spare one that etcd has preallocated.
+snapshot_file_overhead() {
+    local wal="$DATA_DIR/member/wal"
+    if [ "$1" != "$DATABASE" ]; then
+        echo "$RESTORE_OVERHEAD_KB"
+    elif [ -s "$wal/0.tmp" ] || [ -s "$wal/1.tmp" ]; then
+        echo "$SMALL_FILES_KB"
+    else
+        echo $((SMALL_FILES_KB + WAL_KB))
+    fi
 }
