@@ -13,19 +13,26 @@ export type Choice = { outcome: "chosen" | "ambiguous"; name: string } | { outco
 
 /**
  * A name selects a backup of any cluster. A time in milliseconds, or Infinity for the latest, selects only among those of one cluster
- * ID, because every restore creates a new ID and clusters may share a name. A new stack has no ID yet.
+ * ID, because every restore creates a new ID and clusters may share a name. That is the first of `clusterIds` with a match: the
+ * cluster's own, then those that it had before its recoveries. A new stack has no ID yet.
  */
-export function chooseBackup(all: Candidate[], selector: string | number, cluster: string, clusterId?: string): Choice {
+export function chooseBackup(
+    all: Candidate[],
+    selector: string | number,
+    cluster: string,
+    clusterIds: string[],
+): Choice {
     if (typeof selector === "string") {
         return all.some(({ name }) => name === selector) ? { outcome: "chosen", name: selector } : { outcome: "none" };
     }
     const own = all.filter((each) => each.cluster === cluster);
-    const id = clusterId ?? (own.every((each) => each.clusterId === own[0]!.clusterId) ? own[0]?.clusterId : undefined);
-    const matches = own
-        .filter((each) => each.clusterId === id)
-        .map(({ name }) => ({ name, ...parsePointName(name)! }))
-        .filter(({ time }) => time <= selector)
-        .sort(byAge);
+    const stored = new Set(own.map(({ clusterId }) => clusterId));
+    const ids = clusterIds.length === 0 && stored.size === 1 ? [...stored] : clusterIds;
+    const inTime = own
+        .map((each) => ({ ...each, ...parsePointName(each.name)! }))
+        .filter(({ time }) => time <= selector);
+    const id = ids.find((each) => inTime.some(({ clusterId }) => clusterId === each));
+    const matches = inTime.filter(({ clusterId }) => clusterId === id).sort(byAge);
     const newest = matches.at(-1);
     const isSuperseded = matches.some(({ revision }) => revision > newest!.revision);
     return newest ? { outcome: isSuperseded ? "ambiguous" : "chosen", name: newest.name } : { outcome: "none" };

@@ -37,9 +37,9 @@ export async function printWindows(): Promise<void> {
 }
 
 /** A negative `selector` counts milliseconds back from now, on this pod's clock, which also timestamps the revisions. */
-export async function printPoint(selector: string, clusterId: string): Promise<void> {
+export async function printPoint(selector: string, ...clusterIds: string[]): Promise<void> {
     const absolute = selector.startsWith("-") ? formatTime(Date.now() + Number(selector)) : selector;
-    const point = await resolve(await withStatus(() => listAround(parseTarget(absolute))), absolute, clusterId);
+    const point = await resolve(await withStatus(() => listAround(parseTarget(absolute))), absolute, ...clusterIds);
     const { name, revision, time } = point;
     const warnings = [warningFor(point) ?? [], await fetchBaseLoginWarnings(candidateBases(point)[0]!, point)].flat();
     await emit({ name, revision, time, warning: warnings.join(". ") || undefined } satisfies ListedPoint);

@@ -56,7 +56,7 @@ async function resolveConfirmedPoint(): Promise<[Archive, Point]> {
     // Use the confirmed point, because "latest" has advanced since the user confirmed it.
     const selector = requested === "latest" && confirmedCluster === clusterId ? confirmed! : requested;
     const archive = await listAround(parseTarget(selector), 1);
-    const point = await resolve(archive, selector, clusterId);
+    const point = await resolve(archive, selector, clusterId, ...readFact("previous-cluster-ids").split(" "));
     const expected = `${point.name}@${clusterId}`;
     if (confirmation !== "" && confirmation !== expected) {
         throw new Error(

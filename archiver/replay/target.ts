@@ -34,14 +34,17 @@ const formatChoices = (points: Point[]): string =>
         .map(({ name, time, revision }) => `archive:${name} (${formatTime(time)}, revision ${revision})`)
         .join(" or ");
 
-/** Only a point's name selects an ID other than `clusterId`, because clusters may share a name. A new stack's ID is `none`. */
-export const resolve = (archive: Archive, selector: string, clusterId: string): Promise<Point> =>
-    find(archive, selector, clusterId).catch((error: unknown) => {
+/**
+ * Only a point's name selects an ID outside `clusterIds`, because clusters may share a name. Those are the cluster's own, which is
+ * `none` in a new stack, and then the ones that it had before its recoveries.
+ */
+export const resolve = (archive: Archive, selector: string, ...clusterIds: string[]): Promise<Point> =>
+    find(archive, selector, clusterIds).catch((error: unknown) => {
         const flaws = error instanceof NotRestorable ? (archive.flaws ?? []).slice(0, 3) : [];
         throw flaws.length > 0 ? new NotRestorable(`${errorMessage(error)}. In the store, ${flaws.join("; ")}`) : error;
     });
 
-async function find(archive: Archive, selector: string, clusterId: string): Promise<Point> {
+async function find(archive: Archive, selector: string, clusterIds: string[]): Promise<Point> {
     const all = archive.histories.flatMap(findWindows);
     if (all.length === 0) {
         throw new NotRestorable("the store has no continuous backup of this cluster. Use backup:latest instead");
@@ -57,10 +60,11 @@ async function find(archive: Archive, selector: string, clusterId: string): Prom
     }
     const ids = [...new Set(all.map(({ history }) => history.clusterId))];
     // A newer cluster may have backups, but no window.
-    const isAlone = [...archive.histories, ...archive.backups].every((each) => each.clusterId === ids[0]);
-    const id = clusterId === "none" && isAlone ? ids[0] : clusterId;
-    const own = all.filter(({ history }) => history.clusterId === id);
+    const stored = new Set([...archive.histories, ...archive.backups].map(({ clusterId }) => clusterId));
+    const ownIds = clusterIds[0] === "none" && stored.size === 1 ? ids : clusterIds;
     if (selector === "latest") {
+        const id = ownIds.find((each) => stored.has(each));
+        const own = all.filter(({ history }) => history.clusterId === id);
         if (own.length > 0) {
             return findLatestPoint(archive, own);
         }
@@ -71,7 +75,8 @@ async function find(archive: Archive, selector: string, clusterId: string): Prom
     const locate = (window: Window) =>
         field === "time" ? findPointAtTime(window, value) : findPointAtRevision(window, value);
     const matching = all.filter((window) => contains(window, field, value));
-    const ownMatching = matching.filter((window) => own.includes(window));
+    const id = ownIds.find((each) => matching.some(({ history }) => history.clusterId === each));
+    const ownMatching = matching.filter(({ history }) => history.clusterId === id);
     // Two archivers may have recorded the same time, but a revision may have been used twice.
     if (ownMatching.length === 1 || (ownMatching.length > 1 && field === "time")) {
         return locate(ownMatching.at(-1)!);

@@ -79,6 +79,10 @@ export const listWindows = (view: Objects): Promise<ListedWindow[]> => all(query
 export const recordedClusterId = ({ state }: View): string =>
     /^[0-9a-f]+$/.test(state?.formed ?? "") ? state!.formed! : "none";
 
+/** The IDs that the cluster had before its recoveries from a member's data, newest first. */
+export const previousClusterIds = ({ state }: View): string[] =>
+    state?.["previous-cluster-ids"]?.match(/[0-9a-f]+/g) ?? [];
+
 /** Converts `10m`, `-10m`, `10 minutes ago` or `an hour ago` into a selector that the archiver resolves on its own clock. */
 export function relativeSelector(text: string): string | undefined {
     const duration = text.replace(/^(now ?)?- ?| +ago$/i, "").replace(/^an? /i, "1 ");
@@ -94,7 +98,8 @@ export async function resolvePoint(view: View, target: string): Promise<ListedPo
             `${text} is neither latest, nor a revision, nor a time with its zone such as 2026-11-27T03:00:00Z, nor a duration such as 10m, nor the name of a point. For the possible ones, run: ${view.cluster.command("backup list")}`,
         );
     }
-    return (await all(query<ListedPoint>(view, ["resolve", selector, recordedClusterId(view)])))[0]!;
+    const request = ["resolve", selector, recordedClusterId(view), ...previousClusterIds(view)];
+    return (await all(query<ListedPoint>(view, request)))[0]!;
 }
 
 export const describePoint = ({ revision, time, warning }: ListedPoint): string =>

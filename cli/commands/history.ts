@@ -1,6 +1,6 @@
 /** `history`: a key's changes, from the continuous backups. */
 import type { KeyChange } from "../../archiver/protocol";
-import { all, recordedClusterId, query } from "../archive/pod";
+import { previousClusterIds, recordedClusterId, query } from "../archive/pod";
 import { base64, shown } from "../archive/text";
 import type { Cluster } from "../cluster/cluster";
 import { readView } from "../cluster/view";
@@ -16,7 +16,13 @@ export async function history(
     const view = await readView(cluster);
     const since = options.since === undefined ? 0 : Date.now() - options.since;
     const id = options.clusterId ?? recordedClusterId(view);
-    const changes = await all(query<KeyChange>(view, ["history", base64(key), id, String(since)]));
+    const previousIds = options.clusterId === undefined ? previousClusterIds(view) : [];
+    const changes: KeyChange[] = [];
+    for (const each of [id, ...previousIds].reverse()) {
+        for await (const change of query<KeyChange>(view, ["history", base64(key), each, String(since)])) {
+            changes.push(change);
+        }
+    }
     const rows = changes.map(({ time, revision, value, lease }) => [
         new Date(time).toISOString(),
         String(revision),

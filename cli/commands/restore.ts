@@ -4,7 +4,7 @@ import * as path from "path";
 
 import { chooseBackup } from "../../archiver/catalogue/choice";
 import { parseBackupName } from "../../archiver/catalogue/names";
-import { recordedClusterId, describePoint, resolvePoint } from "../archive/pod";
+import { previousClusterIds, recordedClusterId, describePoint, resolvePoint } from "../archive/pod";
 import { readListing } from "../backup/listing";
 import { checkSnapshot, upload, UPLOADED } from "../backup/snapshot-file";
 import { parseBackups, type ListedBackup } from "../backup/table";
@@ -145,7 +145,12 @@ export function choose(view: View, all: ListedBackup[], selector: string): strin
     const desired =
         parseBackupName(selector) ?? (selector === "latest" ? Infinity : isTime ? Date.parse(selector) : NaN);
     const id = recordedClusterId(view);
-    const choice = chooseBackup(all, desired, view.cluster.name, id === "none" ? undefined : id);
+    const choice = chooseBackup(
+        all,
+        desired,
+        view.cluster.name,
+        id === "none" ? [] : [id, ...previousClusterIds(view)],
+    );
     if (choice.outcome === "chosen") {
         return choice.name;
     }

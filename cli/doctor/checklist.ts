@@ -51,7 +51,7 @@ function backupItems(view: View): string[] {
     const items = [
         !newestPath && `Take a first backup: ${cluster.command("backup now")}`,
         predatesRestore &&
-            `The newest backup is from before a restore. Take a new one: ${cluster.command("backup now")}`,
+            `The newest backup is from before a recovery or restore. Take a new one: ${cluster.command("backup now")}`,
         isSuspended && `Resume the suspended backups: ${resumeScheduleCommand(cluster)}`,
         !isContinuous(view) && "Back up every write to a bucket: set backup.recoveryWindow.",
     ];

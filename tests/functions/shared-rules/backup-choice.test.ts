@@ -31,7 +31,7 @@ const eachCluster = new RegExp(
 );
 const none = /^there is no verified backup of set$/;
 
-/** The situation, what is wanted, the cluster ID, the files, and the chosen backup or the scripts' refusal. */
+/** The situation, what is wanted, the cluster IDs (newest first), the files, and the chosen backup or the scripts' refusal. */
 const EXAMPLES: [string, string | number, string | undefined, string[], string | RegExp][] = [
     ["the newest with a manifest", LATEST, "a1", ALL, late],
     ["the newest of the only cluster ID, in a new stack", LATEST, undefined, ALL, late],
@@ -61,6 +61,9 @@ const EXAMPLES: [string, string | number, string | undefined, string[], string |
     ],
     ["none of two other IDs", LATEST, "c3", [...ALL, ...both(foreign)], eachCluster],
     ["none of the only other ID", LATEST, "c3", ALL, /^no backup matches this cluster \(ID c3\)/],
+    ["the newest from before a recovery", LATEST, "c3 a1", [...ALL, ...both(foreign)], late],
+    ["the newest since a recovery", LATEST, "b2 a1", [...ALL, ...both(foreign)], foreign],
+    ["the one at a time before a recovery", at("03:59:59"), "b2 a1", [...ALL, ...both(foreign)], early],
     ["its own beside an ID that is the same number", LATEST, "1e3", both(...numbers), numbers[0]],
     ["none of another name", LATEST, undefined, both(other), /of set; the store has backups of other$/],
     ["none in an empty store", LATEST, undefined, [], none],
@@ -84,19 +87,20 @@ const EXAMPLES: [string, string | number, string | undefined, string[], string |
 ];
 
 describe("a restore chooses", () => {
-    for (const [situation, wanted, clusterId, files, expected] of EXAMPLES) {
+    for (const [situation, wanted, lineage, files, expected] of EXAMPLES) {
         it(situation, () => {
             const selector = typeof wanted === "string" ? wanted : wanted === LATEST ? "latest" : formatStamp(wanted);
+            const ids = lineage?.split(" ") ?? [];
             const shell = new Shell(["backup/lib/names", "backup/lib/choice"]).has("state/names", files.join("\n"));
             const [answer] = shell.run(`
                 choice_verified_backups <"$STATE_DIR/names" >"$STATE_DIR/verified"
-                if choice_resolve ${selector} ${clusterId ?? "none"} "$STATE_DIR/verified"; then echo "$CHOSEN"; else echo "$WHY"; fi`).out;
+                if choice_resolve ${selector} ${ids[0] ?? "none"} "$STATE_DIR/verified" '${ids.slice(1).join(" ")}'; then echo "$CHOSEN"; else echo "$WHY"; fi`).out;
             const candidates = ["set", "other"].flatMap((cluster) => {
                 const own = files.filter((file) => file.startsWith(`${cluster}/`));
                 const below = own.map((file) => ({ path: file.slice(cluster.length + 1), size: 1 }));
                 return groupBackups(below).map((each) => ({ ...each, cluster }));
             });
-            const choice = chooseBackup(candidates, wanted, "set", clusterId);
+            const choice = chooseBackup(candidates, wanted, "set", ids);
             if (typeof expected === "string") {
                 assert.deepEqual([answer, choice], [expected, { outcome: "chosen", name: path.basename(expected) }]);
             } else {

@@ -190,6 +190,12 @@ describe("continuous backups", () => {
         );
         await assert.rejects(at("0", "a"), /outside the windows that can be restored: it is before the oldest base\./);
         await assert.rejects(at("1", "b"), /archive:1 belongs to another cluster ID, so it needs a point's name/);
+        // Cluster b is a recovery of cluster a. Its own backup shows that the archive lacks the latest writes.
+        const recovered = (selector: string, backups: any[]) =>
+            resolve({ histories: [old], backups }, selector, "b", "a");
+        assert.equal((await recovered("latest", [])).revision, 3);
+        assert.equal((await recovered("1", [{ clusterId: "b" }])).revision, 1);
+        await assert.rejects(recovered("latest", [{ clusterId: "b" }]), /another cluster ID/);
         const warning = (reason: string) =>
             warningFor({ ...point, history: { ...old, successor: history("a", 9, { reason }) } });
         assert.match(warning("mismatch")!, /failed its verification/);

@@ -118,7 +118,7 @@ describe("after a rollback", () => {
     it("the checklist asks for a backup of the new cluster ID", async () => {
         const results = { kind: "ConfigMap", metadata: { name: "db-backup" }, data: { proven: "/backup/db/c1/b.db" } };
         const items = (formed: string) => checklist(view([member(0)], { objects: [results], state: { formed } }));
-        assert.match(await items("c2"), /before a restore.*etcd-cluster backup now/);
+        assert.match(await items("c2"), /before a recovery or restore.*etcd-cluster backup now/);
         assert.doesNotMatch(await items("c1"), /backup now/);
     });
 

@@ -65,7 +65,7 @@ find_backup() {
 find_in() {
     "$1" >"$WORK_DIR/names" || return 1
     choice_verified_backups <"$WORK_DIR/names" >"$WORK_DIR/verified"
-    choice_resolve "$BACKUP_SELECTOR" "$(facts_get life)" "$WORK_DIR/verified"
+    choice_resolve "$BACKUP_SELECTOR" "$(facts_get life)" "$WORK_DIR/verified" "$(facts_get previous-cluster-ids)"
 }
 
 # read_manifest: downloads the manifest, selects its key, and records a description of the backup.

@@ -152,6 +152,7 @@ read_cluster_id() {
         return 0
     fi
     if request_had_high_revisions; then facts_set high-revisions yes; fi
+    if [ -n "$(cluster_state_get previous-cluster-ids)" ]; then facts_set previous-cluster-ids "$(cluster_state_get previous-cluster-ids)"; fi
     facts_set life "${id:-none}"
 }
 

@@ -3,7 +3,7 @@
 # Resolves the backup that a restore requests, from paths alone.
 #
 # A backup's files are in NAME/CLUSTER_ID/. Every recovery changes the cluster ID, and several clusters may share a name, so a time
-# identifies a backup only within one ID.
+# identifies a backup only within one ID. That is the cluster's own, or else the newest one that it had before a recovery.
 #
 # Sets: CHOSEN WHY
 
@@ -25,11 +25,11 @@ choice_manifest_paths() {
     awk '{ print $3 ".json" }'
 }
 
-# choice_resolve SELECTOR CLUSTER FILE: sets CHOSEN to a path from FILE, the output of choice_verified_backups; fails with WHY.
+# choice_resolve SELECTOR CLUSTER FILE [IDS]: sets CHOSEN to a path from FILE, the output of choice_verified_backups; fails with WHY.
 # SELECTOR is latest, a time like 20261127T030000Z, or a backup name. CLUSTER is the ID of the cluster to restore, or `none` if
-# unknown.
+# unknown. IDS are its previous ones, newest first.
 choice_resolve() {
-    local selector="$1" cluster="$2" all="$3" own candidates clusters
+    local selector="$1" cluster="$2" all="$3" own candidates clusters id
     CHOSEN=$(awk -v stem="$selector" '{ n = split($3, part, "/") } part[n] == stem { print $3 }' "$all")
     if [ -n "$CHOSEN" ]; then return 0; fi
     own=$(awk -v set="$SET_NAME" '{ split($3, part, "/") } part[1] == set' "$all")
@@ -52,7 +52,10 @@ choice_resolve() {
     # Clusters without a backup of that time count too, because the user may mean one of them.
     clusters=$(printf '%s\n' "$own" | awk '{ split($3, part, "/") } !seen[part[2]]++ { print part[2] }')
     if [ "$cluster" = none ] && [ "$(printf '%s\n' "$clusters" | wc -l)" -eq 1 ]; then cluster=$clusters; fi
-    own=$(printf '%s\n' "$candidates" | awk -v id="$cluster" '{ split($3, part, "/") } part[2] == id ""')
+    for id in "$cluster" ${4:-}; do
+        own=$(printf '%s\n' "$candidates" | awk -v id="$id" '{ split($3, part, "/") } part[2] == id ""')
+        if [ -n "$own" ]; then break; fi
+    done
     CHOSEN=$(printf '%s\n' "$own" | awk '{ path = $3 } END { print path }')
     if [ -n "$CHOSEN" ]; then
         choice_is_newest_by_time "$own"
@@ -61,7 +64,7 @@ choice_resolve() {
     if [ "$cluster" = none ]; then
         WHY="the store has backups of several clusters named $SET_NAME"
     else
-        WHY="no backup matches this cluster (ID $cluster); the matches predate a recovery or belong to other clusters named $SET_NAME"
+        WHY="no backup matches this cluster (ID $cluster); the matches predate a restore or belong to other clusters named $SET_NAME"
     fi
     WHY="$WHY. Choose one by setting recoverSnapshot to backup:NAME. Newest per cluster: $(choice_newest_per_cluster "$candidates"). etcd-cluster backup list shows the namespace and stack of each"
     return 1
