@@ -15,9 +15,17 @@ export const COPY_NAME = "migrate-from.db";
 
 type Addresses = Pick<ListedMember, "peerUrls" | "clientUrls">;
 
+/** Asks the first of its arguments that answers. */
 const ASK = `get() { timeout 8 wget -Y off -q -O - "$1" 2>/dev/null; }
-get "$1/metrics" | grep -E '^etcd_(server|mvcc_db)_' && get "$1/health?exclude=NOSPACE" >/dev/null && echo quorum
+for url; do
+    get "$url/metrics" | grep -E '^etcd_(server|mvcc_db)_' || continue
+    get "$url/health?exclude=NOSPACE" >/dev/null && echo quorum
+    break
+done
 exit 0`;
+
+/** Adds a host name's absolute form, for the reason given at etcd_http_get in scripts/lib/etcd.sh. */
+const withAbsoluteName = (url: string): string[] => [...new Set([url, url.replace(/(?<=[a-z])(?=:\d+$)/, ".")])];
 
 const host = (url = ""): string => /^\w+:\/\/(.*):\d+$/.exec(url)?.[1] ?? "";
 
@@ -32,7 +40,8 @@ export const isOwnMember = ({ name, namespace }: Cluster, { peerUrls = [] }: Add
 export function askOldMembers(cluster: Cluster, pod: string, listed: ListedMember[]): Promise<OldMember[]> {
     const ask = async (member: ListedMember): Promise<OldMember> => {
         const url = directUrl(member);
-        const { metrics, hasQuorum } = parseReport((await cluster.shell(pod, ASK, [url], { seconds: 30 })).stdout);
+        const { stdout } = await cluster.shell(pod, ASK, withAbsoluteName(url), { seconds: 30 });
+        const { metrics, hasQuorum } = parseReport(stdout);
         // Another etcd may have taken the address.
         return metrics?.id === member.id
             ? { ...member, url, metrics, hasQuorum }

@@ -8,8 +8,10 @@ import * as path from "path";
 
 import type { V1PodSpec } from "@kubernetes/client-node";
 
+import type { Cluster } from "../../cli/cluster/cluster";
+import { askOldMembers } from "../../cli/cluster/old-members";
 import type { EtcdClusterArgs } from "../../components";
-import { collect } from "../../tools/support/run";
+import { collect, type Outcome } from "../../tools/support/run";
 import { SCRIPTS } from "../../tools/support/scripts";
 import { sandboxRoot } from "../../tools/test-runner/sandbox";
 import { DnsServer } from "../support/shell/dns";
@@ -18,6 +20,7 @@ import { podOf } from "../support/unit/manifests";
 const NODE_DOMAIN = "corp.example";
 const ADDRESS = "127.0.53.1";
 const METRICS_PORT = 2381;
+const METRICS = 'etcd_server_id{server_id="a1"} 1\n';
 
 /** The file that the kubelet writes for a member. A later option overrides an earlier one. */
 function resolvConf(args: EtcdClusterArgs, domain: string): string {
@@ -30,17 +33,16 @@ function resolvConf(args: EtcdClusterArgs, domain: string): string {
     ].join("\n");
 }
 
-/** Requests `url`, a shell word, as the scripts of a pod with these settings do. */
-async function get(url: string, args: EtcdClusterArgs = {}): Promise<string> {
+/** Runs `code` with the resolver and the wget of a pod that has these settings. */
+function inPod(code: string, args: EtcdClusterArgs = {}, words: string[] = []): Promise<Outcome> {
     const { clusterDomain = "cluster.local", stableAddresses } = args;
     const directory = fs.mkdtempSync(path.join(sandboxRoot(), "musl-"));
     fs.writeFileSync(path.join(directory, "resolv.conf"), resolvConf(args, String(clusterDomain)));
     const script = `
-        mount --bind resolv.conf /etc/resolv.conf
+        mount --bind resolv.conf /etc/resolv.conf || exit
         ln -s "$(command -v busybox-musl)" wget
         PATH=$PWD:$PATH
-        for module in env text pod etcd; do . "$SCRIPTS_DIR/lib/$module.sh"; done
-        etcd_http_get ${url}`;
+        ${code}`;
     const env = {
         PATH: process.env.PATH,
         SCRIPTS_DIR: SCRIPTS,
@@ -51,14 +53,20 @@ async function get(url: string, args: EtcdClusterArgs = {}): Promise<string> {
         STABLE_ADDRESSES: stableAddresses ? "yes" : "",
     };
     // Not busybox's shell, which may prefer its own wget.
-    const { stdout, stderr } = await collect(["unshare", "--mount", "/bin/sh", "-ec", script], { cwd: directory, env });
+    return collect(["unshare", "--mount", "/bin/sh", "-c", script, "sh", ...words], { cwd: directory, env });
+}
+
+/** Requests `url`, a shell word, as the scripts do. */
+async function get(url: string, args?: EtcdClusterArgs): Promise<string> {
+    const modules = 'for module in env text pod etcd; do . "$SCRIPTS_DIR/lib/$module.sh"; done';
+    const { stdout, stderr } = await inPod(`${modules}; etcd_http_get ${url}`, args);
     return stdout + stderr;
 }
 
 for (const [answer, rcode] of Object.entries({ SERVFAIL: 2, "without data": 0 })) {
     describe(`with musl, and a search domain that answers ${answer},`, () => {
         const dns = new DnsServer(ADDRESS);
-        const server = http.createServer((_request, response) => response.end("reached"));
+        const server = http.createServer((_request, response) => response.end(METRICS));
 
         before(async () => {
             dns.brokenDomains.set(NODE_DOMAIN, rcode);
@@ -80,14 +88,30 @@ for (const [answer, rcode] of Object.entries({ SERVFAIL: 2, "without data": 0 })
         for (const [name, args] of Object.entries(members)) {
             it(`the scripts reach the member ${name}`, async () => {
                 dns.publish(name, ADDRESS);
-                assert.equal(await get('"$(pod_metrics_url 1)/metrics"', args), "reached");
+                assert.equal(await get('"$(pod_metrics_url 1)/metrics"', args), METRICS);
             });
         }
+
+        it("the scripts reach an old member outside the Kubernetes cluster", async () => {
+            dns.publish("etcd-0.example.org", ADDRESS);
+            assert.equal(await get(`http://etcd-0.example.org:${METRICS_PORT}/version`), METRICS);
+        });
+
+        it("the command reaches an old member outside the Kubernetes cluster", async () => {
+            dns.publish("etcd-0.example.org", ADDRESS);
+            const shell: Cluster["shell"] = (_pod, code, words) => inPod(code, {}, words);
+            const cluster = { name: "db", namespace: "default", shell } as Cluster;
+            const urls = [`http://etcd-0.example.org:${METRICS_PORT}`];
+            const [member] = await askOldMembers(cluster, "db-0", [
+                { id: "a1", name: "old", peerUrls: urls, clientUrls: urls, isLearner: false },
+            ]);
+            assert.equal(member?.hasQuorum, true);
+        });
 
         it("the scripts reach an old member whose name needs a search domain", async () => {
             dns.publish("etcd-0.etcd.old.svc.cluster.local", ADDRESS);
             const url = `http://etcd-0.etcd.old.svc:${METRICS_PORT}/version`;
-            assert.equal(await get(url, { stableAddresses: true }), "reached");
+            assert.equal(await get(url, { stableAddresses: true }), METRICS);
         });
     });
 }

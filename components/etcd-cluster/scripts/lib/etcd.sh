@@ -7,7 +7,21 @@
 CTL_ERROR=''      # why the last call failed
 
 # etcd_http_get URL [SECONDS]: prints the response body. Fails on any status but 200, or after SECONDS (default HTTP_SECONDS).
+# musl gives up at a broken search domain, so the name of a joined cluster's member gets a second attempt with a final dot.
+# resources/pods/dns.ts keeps our own names out of the search.
 etcd_http_get() {
+    local scheme="${1%%://*}" rest="${1#*://}" host
+    host=${rest%%[:/]*}
+    if etcd_wget "$@"; then return 0; fi
+    case $host in
+        "$SET_NAME"-*."$POD_NAMESPACE.svc.$CLUSTER_DOMAIN") return 1 ;;
+        *.*[a-z]) etcd_wget "$scheme://$host.${rest#"$host"}" "${2:-}" ;;
+        *) return 1 ;;
+    esac
+}
+
+# etcd_wget URL [SECONDS]: one attempt of etcd_http_get.
+etcd_wget() {
     timeout "${2:-$HTTP_SECONDS}" wget -q -O - "$1" 2>/dev/null
 }
 
