@@ -75,6 +75,15 @@ describe("restoring a member's own database", () => {
         assert.deepEqual(out, ["cluster_state_set previous-cluster-ids c0"]);
     });
 
+    it("never cancels the copy once the original may be gone, even if the request was lost", () => {
+        const shell = survivor("applied");
+        restore(shell, "du() { kill -9 $$; }");
+        assert.equal(shell.file("data/life"), undefined, "it was killed while it retired the original");
+        shell.clusterState("formed unknown").run("wget() { return 1; }; restore_resume");
+        assert.equal(shell.file("data/life"), "0 a");
+        assert.match(shell.file(DATABASE)!, /--bump-revision/);
+    });
+
     for (const [what, code] of [
         ["fails", "restore() { echo 'Error: no space left on device'; return 1; }"],
         ["is damaged", 'status() { [ "$1" = "$DATABASE" ]; }'],

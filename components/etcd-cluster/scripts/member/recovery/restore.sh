@@ -130,13 +130,23 @@ restore_record_lineage() {
 restore_retire_old_data() {
     # Keep even a learner's data, because no other member has a copy.
     rm -f "$DATA_ROOT/joining"
-    # Data that the restored directory has too must not replace an earlier copy, which may be unique.
-    if [ "$1" = "$DATABASE" ] && [ -d "$DATA_ROOT/set-aside" ]; then rm -rf "$DATA_DIR"; fi
+    if [ "$1" = "$DATABASE" ]; then
+        rm -f "$DATA_ROOT/forced"
+        file_flush "$DATA_ROOT"
+        # Data that the restored directory has too must not replace an earlier copy, which may be unique.
+        if [ -d "$DATA_ROOT/set-aside" ]; then rm -rf "$DATA_DIR"; fi
+    fi
     if [ -d "$DATA_DIR" ]; then data_quarantine; fi
     disk_forget_member
     epoch_increment
     rm -f "$DATA_ROOT/unlaunched" "$DATA_ROOT/formed"
     disk_record_owner
+}
+
+# restore_copy_is_the_only_one FILE: whether restore_retire_old_data has begun to remove the database that was copied. The copy must then
+# never be cancelled. If its recovery was superseded meanwhile, it is fenced like any other data.
+restore_copy_is_the_only_one() {
+    [ "$1" = "$DATABASE" ] && ! recovery_is_applied
 }
 
 # restore_mark_next_steps FILE: records what the restored data needs before it serves clients.
@@ -163,7 +173,7 @@ restore_resume() {
             restore_give_up "$file"
             return
         fi
-        if ! recovery_claim; then
+        if ! restore_copy_is_the_only_one "$file" && ! recovery_claim; then
             log "not restoring $file: the request was refused or withdrawn. Nothing was changed."
             restore_cancel
             return
