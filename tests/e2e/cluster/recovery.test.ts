@@ -6,9 +6,12 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
+import { diagnosed } from "../../support/e2e/cli";
+import { hashOfData, seed } from "../../support/e2e/data";
+import { volumeOf } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
 import { changed, EtcdStack } from "../../support/e2e/stack";
-import { runbook, typedIn } from "../../support/runbook";
+import { runbook, typed, typedIn } from "../../support/runbook";
 
 /** Large enough to expose a truncated copy: a naive one transferred a hundredth of a snapshot of this size. */
 const BYTES = 24_600_000;
@@ -37,6 +40,24 @@ async function spoil(stack: EtcdStack, initialClusterSize: string, live: object)
 }
 
 describe("manual recovery", () => {
+    it("raises the revision of a rolled-back volume when the doctor's advice accepts it", () =>
+        EtcdStack.with({ replicas: 1 }, async (stack) => {
+            await stack.upped();
+            const view = await EtcdView.of(stack);
+            const hash = await seed(view, 1);
+            const seen = await view.revision();
+            await stack.kubectl("scale", "statefulset", stack.name, "--replicas=0");
+            await stack.kubectl("wait", "pod", `${stack.name}-0`, "--for=delete", "--timeout=180s");
+            // The epoch is all that tells a pod that its volume was rolled back.
+            fs.writeFileSync(path.join(await volumeOf(stack, 0), "epoch"), "1\n");
+            await stack.kubectl("scale", "statefulset", stack.name, "--replicas=1");
+
+            await typed(stack, (await diagnosed(stack, "volume-rolled-back")).next);
+            await view.complete(1);
+            assert.equal(await hashOfData(view), hash);
+            assert.ok((await view.revision()) > seen + 1e9, "the revision must jump ahead");
+        }));
+
     it("preserves the cluster-state ConfigMap when a request is set and unset or a label is added", async () => {
         await EtcdStack.with({ replicas: 1 }, async (stack) => {
             await stack.upped();
