@@ -71,7 +71,8 @@ function keysWrittenBy(script: string): string[] {
 
 const writtenKeys = unique(scripts.flatMap(keysWrittenBy));
 const readKeys = withOrdinalAsN(captures(ALL_CODE, /\bcluster_state_get "?([a-z][\w$-]*)/g));
-const annotations = captures(codeOf("lib/cluster-state.sh"), /\b(etcd-cluster\/[a-z-]+)/g);
+// The annotation `bootstrapped` belongs to the cluster-state ConfigMap.
+const annotations = captures(codeOf("lib/cluster-state.sh"), /\b(etcd-cluster\/(?!bootstrapped)[a-z-]+)/g);
 const resultKeys = jsonKeys(linesWith(ALL_CODE, /\bresults_write "/));
 const volumeFiles = filesIn("DATA_ROOT", ALL_CODE);
 

@@ -40,6 +40,48 @@ describe("a lost disk", () => {
         });
     });
 
+    it("leads to no empty cluster if it was the only one and the cluster state was emptied, until that is confirmed", async () => {
+        await Cluster.with({ replicas: 1 }, async (cluster) => {
+            const read = (field: string) =>
+                cluster.kubectl("get", "configmap", cluster.clusterStateName, "-o", `jsonpath={.metadata.${field}}`);
+            const permit = (uids: string) =>
+                cluster.kubectl(
+                    "annotate",
+                    "--overwrite",
+                    "configmap",
+                    `${cluster.set}-recovery`,
+                    `etcd-cluster/bootstrap-in=${uids}`,
+                );
+
+            /** Returns the confirmation that the pod asks for. */
+            async function loseEverything(): Promise<string> {
+                await cluster.allReady();
+                const { formed } = await cluster.readClusterState();
+                await cluster.waitFor("the leader's poll", async () => (await read("annotations")).includes(formed!));
+                await cluster.pod(0).vanish();
+                cluster.pod(0).wipeData();
+                await cluster.kubectl(
+                    "patch",
+                    "configmap",
+                    cluster.clusterStateName,
+                    "--type=merge",
+                    "-p",
+                    '{"data":null}',
+                );
+                await cluster.pod(0).create();
+                const { output } = await cluster.saysUnready(cluster.pod(0), /this stack has had a cluster/);
+                return /confirmEmptyCluster (\S+)/.exec(output)![1]!;
+            }
+
+            const first = await read("uid");
+            await permit(first);
+            await cluster.createPods();
+            const confirmation = await loseEverything();
+            await permit(`${first} ${confirmation}`);
+            assert.notEqual(await loseEverything(), confirmation);
+        });
+    });
+
     it("is replaced even after the cluster-state ConfigMap was emptied, because the leader rewrites it", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();

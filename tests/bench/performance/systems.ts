@@ -87,8 +87,9 @@ export class Systems {
         const { stack } = this;
         await stack.kubectl("delete", "statefulset", stack.name, "--cascade=foreground", "--wait=true");
         await stack.kubectl("delete", "pvc", "--all", "--wait=true");
-        // In a recreated ConfigMap, the pods would ask for a confirmation before they bootstrap.
-        await stack.kubectl("patch", "configmap", `${stack.name}-formation`, "--type=merge", '--patch={"data":null}');
+        // In a recreated ConfigMap, or with that annotation, the pods would ask for a confirmation before they bootstrap.
+        const patch = JSON.stringify({ data: null, metadata: { annotations: { "etcd-cluster/bootstrapped": null } } });
+        await stack.kubectl("patch", "configmap", `${stack.name}-formation`, "--type=merge", `--patch=${patch}`);
         await sleep(3000);
     }
 

@@ -5,6 +5,7 @@
 # Sets: CLUSTER_STATE_SEEN KUBE_ERROR STS_SEEN
 
 RECOVER_FROM=etcd-cluster/recover-from    # the annotation of the request ConfigMap that holds Pulumi's request
+BOOTSTRAPPED=etcd-cluster/bootstrapped    # the annotation of the cluster-state ConfigMap that outlasts its data
 CLUSTER_STATE_SEEN=no STS_SEEN=no         # which objects the last cluster_state_read_with_statefulset found
 
 # cluster_state_read_with_statefulset: cluster_state_read and kube_read_statefulset in one call, because every kubectl call costs
@@ -47,7 +48,8 @@ cluster_state_read() {
         template=$template'{{else if eq .metadata.name "'$COMMAND_NAME'"}}{{with .data}}{{printf "superseded %q\n" (print .supersedes)}}{{if eq (print .supersedes) $request}}{{$request = ""}}{{end}}'
         template=$template'{{if eq (print (index . "valid-for")) $at}}{{$request = print .request}}{{"commanded yes\n"}}{{with .expires}}{{printf "expires %q\n" .}}{{end}}{{end}}{{end}}'
         template=$template'{{else}}{{$state := eq .metadata.name "'$CLUSTER_STATE_NAME'"}}{{if not $state}}{{$at = .metadata.resourceVersion}}{{end}}'
-        template=$template'{{if $state}}{{printf "version %s\nuid %s\n" .metadata.resourceVersion .metadata.uid}}{{range $k, $v := .data}}'
+        template=$template'{{if $state}}{{$uid := .metadata.uid}}{{with .metadata.annotations}}{{with index . "'$BOOTSTRAPPED'"}}{{$uid = print $uid "-" .}}{{end}}{{end}}'
+        template=$template'{{printf "version %s\nuid %q\n" .metadata.resourceVersion $uid}}{{range $k, $v := .data}}'
         template=$template'{{if not (eq $k "version" "uid" "announced" "recover-from" "accept-volumes" "size-at-formation" "etcd-minor" "bootstrap-in" "kept-volumes" "statefulset" "superseded" "commanded" "expires")}}{{$k}} {{printf "%q\n" $v}}{{end}}{{end}}{{end}}'
         template=$template'{{range $k, $v := .metadata.annotations}}{{if $state}}{{if eq $k "'$RECOVER_FROM'"}}announced {{printf "%q\n" $v}}{{end}}'
         template=$template'{{else if eq $k "'$RECOVER_FROM'"}}{{$request = $v}}{{else if eq $k "etcd-cluster/accept-volumes" "etcd-cluster/size-at-formation" "etcd-cluster/etcd-minor" "etcd-cluster/bootstrap-in" "etcd-cluster/kept-volumes"}}'
@@ -114,6 +116,15 @@ cluster_state_is_initialized() {
 # cluster_state_may_bootstrap: whether Pulumi permits a bootstrap in this ConfigMap. An earlier version of the program sets no permit.
 cluster_state_may_bootstrap() {
     [ -z "$(cluster_state_get bootstrap-in)" ] || cluster_state_get bootstrap-in | grep -Fq -e "$(cluster_state_get uid)"
+}
+
+# cluster_state_spend_permit: records the cluster ID outside the ConfigMap's data. That extends `uid`, so the permit no longer
+# names this ConfigMap, even if someone empties it. It ignores a failure, because the next poll repeats it.
+cluster_state_spend_permit() {
+    local id
+    id=$(cluster_state_cluster_id)
+    if [ -z "$id" ] || [ -z "$(cluster_state_get bootstrap-in)" ] || text_contains "-$id" "$(cluster_state_get uid)"; then return 0; fi
+    cluster_state_patch "{\"metadata\":{\"annotations\":{\"$BOOTSTRAPPED\":\"$id\"}}}" || true
 }
 
 # cluster_state_cluster_id: prints the ID of the bootstrapped cluster, or nothing if none is recorded.

@@ -56,7 +56,7 @@ export const RECOVERY = {
     },
     confirmEmptyCluster: {
         kind: "text",
-        check: isText(/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/, 36),
+        check: isText(/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(-[0-9a-f]{1,16})?$/, 53),
         allowed: "the UID that pulumi up prints when it refuses to start an empty cluster",
         description:
             "Confirms that a stack which has lost its namespace or all its state starts again without data. `pulumi up` prints the value, which works once",

@@ -115,7 +115,7 @@ export const STORAGE = {
         carry: (text) => [text, `${text}@1`, `${BACKUP_NAME}@1${text}`],
     },
     confirmEmptyCluster: {
-        good: ["0b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8"],
+        good: ["0b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8", "0b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8-cdf818194e3a8c32"],
         type: [3, true, {}],
         range: ["", "yes", "0b2c6f1e"],
     },

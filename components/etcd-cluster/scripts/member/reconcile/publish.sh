@@ -52,6 +52,7 @@ publish_reconcile() {
     fi
     publish_correct_cluster_id
     publish_revisions
+    cluster_state_spend_permit
     publish_record_agreement
 }
 
