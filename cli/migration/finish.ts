@@ -3,7 +3,7 @@ import { isHealthy } from "../cluster/evidence";
 import { readView, desiredReplicas, memberVariable, type View } from "../cluster/view";
 import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/plan";
 import { PROGRESS_KEY } from "../procedures/run";
-import { refuseOtherChanges, refuseOtherDeletions } from "../stack/refusals";
+import { refuseOtherChanges, refuseOtherDeletions, refuseOtherSize } from "../stack/refusals";
 import { afterFirstChange, Refusal } from "../support/errors";
 import { log } from "../support/output";
 import { readBoundSource } from "./binding";
@@ -61,6 +61,7 @@ export async function finish(migration: Migration, options: SafetyOptions): Prom
         if (isFirstRun) {
             await commit(migration, view, late);
         } else {
+            await refuseOtherSize(stack, cluster);
             await stack.refresh();
         }
         return complete(migration, view).catch(afterFirstChange());

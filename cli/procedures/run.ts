@@ -3,7 +3,7 @@ import { createHash } from "crypto";
 
 import type { Cluster } from "../cluster/cluster";
 import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/plan";
-import { refuseArguments, refuseOtherChanges, refuseOtherDeletions } from "../stack/refusals";
+import { refuseArguments, refuseOtherChanges, refuseOtherDeletions, refuseOtherSize } from "../stack/refusals";
 import { afterFirstChange, EXIT, Refusal } from "../support/errors";
 import { print, log } from "../support/output";
 import { readAppliedSettings, readResumedSettings } from "./applied";
@@ -94,11 +94,12 @@ function buildPlan({ warning }: Procedure, steps: Step[]): Plan {
 }
 
 /** Makes sure that an update applies only this procedure's change, and that an interrupted one has left nothing in the way. */
-async function prepare({ stack }: Run, progress?: Progress): Promise<void> {
+async function prepare({ cluster, stack }: Run, progress?: Progress): Promise<void> {
     if (JSON.stringify(await readProgress(stack)) !== JSON.stringify(progress)) {
         throw new Refusal("another command has just changed the stack's config. Run this one again.");
     }
     if (progress && !progress.isApplied) {
+        await refuseOtherSize(stack, cluster);
         log("- cleaning up after the unfinished update");
         await stack.refresh();
     }

@@ -1,4 +1,7 @@
 /** The checks of a procedure in a program that has arguments or resources of its own. */
+import type { V1StatefulSet } from "@kubernetes/client-node";
+
+import type { Cluster } from "../cluster/cluster";
 import { Refusal } from "../support/errors";
 import { quoted } from "../support/output";
 import type { Stack } from "./stack";
@@ -79,6 +82,19 @@ export async function refuseOtherChanges(stack: Stack): Promise<void> {
     if (status !== 0) {
         throw new Refusal(
             `${stdout}${stderr}\nThe stack has other changes, or its preview fails. Apply them with pulumi up, or revert them.`,
+        );
+    }
+}
+
+/** Refuses before a refresh if `kubectl scale` has changed the size. The unconfirmed update that follows would revert that. */
+export async function refuseOtherSize(stack: Stack, cluster: Cluster): Promise<void> {
+    const recorded = (await stack.readState()).own().find(({ type }) => type === "kubernetes:apps/v1:StatefulSet");
+    const size = (recorded?.inputs as V1StatefulSet | undefined)?.spec?.replicas;
+    const live = (await cluster.get<V1StatefulSet>("statefulset", cluster.name))?.spec?.replicas;
+    if (size && live && live !== size) {
+        throw new Refusal(
+            `the StatefulSet ${cluster.name} was scaled from ${size} to ${live} outside Pulumi, and this would revert that. Scale it back, and run this again.`,
+            cluster.kubectlCommand(`scale statefulset ${cluster.name} --replicas=${size}`),
         );
     }
 }

@@ -1,7 +1,8 @@
 // The command tells the component's children from those that a program has added with `parent`.
 import assert from "node:assert/strict";
 
-import { refuseDependents } from "../../../cli/stack/refusals";
+import type { Cluster } from "../../../cli/cluster/cluster";
+import { refuseDependents, refuseOtherSize } from "../../../cli/stack/refusals";
 import type { Stack } from "../../../cli/stack/stack";
 import { State } from "../../../cli/stack/state";
 import { COMPONENT_TYPE } from "../../../components/etcd-cluster/names";
@@ -61,5 +62,23 @@ describe("the component's own resources", () => {
             refuseDependents(stack as Stack),
             /aliases: \[\{ parent[^]*--target '\*\*kubernetes:core\/v1:PersistentVolumeClaim::etcd-backups'/,
         );
+    });
+});
+
+describe("the retry of a procedure's update", () => {
+    const metadata = { labels: { "k8s-app": "db", "app.kubernetes.io/component": "etcd" } };
+    const set = { type: "kubernetes:apps/v1:StatefulSet", name: "etcd", inputs: { metadata, spec: { replicas: 3 } } };
+    const stack = { readState: async () => stateWith([set]) } as Stack;
+    const clusterOf = (replicas?: number) =>
+        ({
+            name: "db",
+            get: async () => replicas && { spec: { replicas } },
+            kubectlCommand: (words: string) => `kubectl ${words}`,
+        }) as unknown as Cluster;
+
+    it("is refused after kubectl scale, but not with the recorded size or without a StatefulSet", async () => {
+        await assert.rejects(refuseOtherSize(stack, clusterOf(5)), /scaled from 3 to 5[^]*--replicas=3/);
+        await refuseOtherSize(stack, clusterOf(3));
+        await refuseOtherSize(stack, clusterOf());
     });
 });
