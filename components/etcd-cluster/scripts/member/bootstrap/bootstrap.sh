@@ -77,7 +77,7 @@ bootstrap_when_all_empty() {
         return 1
     fi
     if ! cluster_state_may_bootstrap; then
-        log_reason wait-all-empty "WAITING: all volumes are empty, but this stack has had a cluster, so none is bootstrapped. Restore a backup or confirm an empty cluster. See docs/disaster-recovery.md, 'The namespace was deleted'."
+        log_reason wait-all-empty "WAITING: all volumes are empty, but this stack has had a cluster, so none is bootstrapped. Restore a backup, or start without data: pulumi config set --plaintext confirmEmptyCluster $(cluster_state_get uid) && pulumi up. See docs/disaster-recovery.md, 'The namespace was deleted'."
         return 1
     fi
     # A concurrent write may have reported data.
