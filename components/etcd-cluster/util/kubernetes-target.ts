@@ -91,7 +91,7 @@ function tryParse(read: () => string, directory: string): Kubeconfig[] {
 
 function resolvePaths(entry: object | null, directory: string): void {
     for (const [field, value] of Object.entries(entry ?? {})) {
-        if (["certificate-authority", "client-certificate", "client-key"].includes(field) && value) {
+        if (["certificate-authority", "client-certificate", "client-key"].includes(field) && Boolean(value)) {
             Object.assign(entry!, { [field]: path.resolve(directory, String(value)) });
         }
     }

@@ -46,7 +46,7 @@ export async function warnOfDrift(api: ApiServer, args: pulumi.ResourceHookArgs,
     const declared = await known<ObjectReference>(args.oldInputs);
     const recorded = await known<KubernetesObject>(args.oldOutputs);
     const live = declared && recorded && (await readLive(api, declared));
-    if (!live) {
+    if (!declared || live === undefined) {
         return;
     }
     const { kind, metadata } = declared;
