@@ -3,11 +3,12 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
-import { ETCD } from "../../../tools/toolchain/pins";
-import { createBackupClaim, loseAllVolumes, ON_VOLUME } from "../../support/e2e/backups";
+import { Bucket } from "../../support/bucket";
+import { loseAllVolumes } from "../../support/e2e/backups";
 import { cli, cliOk, diagnosed } from "../../support/e2e/cli";
 import { EtcdStack, type Settings } from "../../support/e2e/stack";
 import { typedIn } from "../../support/runbook";
+import { waitFor } from "../../support/shell/wait";
 
 /** Runs a printed command in an empty directory, because it may save a snapshot. */
 const follow = (stack: EtcdStack, command: string) =>
@@ -15,9 +16,9 @@ const follow = (stack: EtcdStack, command: string) =>
 
 const deletePvc = (stack: EtcdStack) => stack.kubectl("delete", "pvc", `datadir-${stack.name}-0`, "--wait=false");
 
-const oneMember = (settings: Settings, work: (stack: EtcdStack) => Promise<void>) =>
+const oneMember = (settings: Settings, work: (stack: EtcdStack) => Promise<void>, bucket?: Bucket) =>
     EtcdStack.with({ replicas: 1, ...settings }, async (stack) => {
-        await createBackupClaim(stack);
+        await bucket?.giveKeysTo(stack.namespace);
         await stack.upped();
         stack.previews = true;
         await cliOk(stack, "etcdctl -- put greeting kept");
@@ -40,29 +41,38 @@ describe("the only member, whose PVC is being deleted,", () => {
         }));
 
     it("keeps its volume if etcd is down, and a fix needs a restart", () =>
-        oneMember({ version: ETCD, imagePullPolicy: "Never" }, async (stack) => {
-            await stack.configure({ image: "etcd.invalid/etcd:none" });
-            await assert.rejects(stack.upped(), /the etcd image cannot be pulled/);
+        oneMember({ imagePullPolicy: "Never" }, async (stack) => {
+            await stack.kubectl("set", "image", `pod/${stack.name}-0`, "etcd=etcd.invalid/etcd:none");
             await deletePvc(stack);
-            await stack.unset("image");
+            await stack.configure({ restartTrigger: "now" });
             await assert.rejects(stack.upped(), REFUSED);
             await follow(stack, (await diagnosed(stack, "volume-at-risk")).next);
             await stack.upped();
         }));
 });
 
+async function restoreAfterSweep(stack: EtcdStack): Promise<void> {
+    await cliOk(stack, "backup now");
+    const hasWindow = async () => JSON.parse(await cliOk(stack, "backup list --windows -o json")).length > 0;
+    await waitFor("the archiver's first base", hasWindow, { limit: 300, interval: 5000 });
+    await stack.kubectl("delete", "jobs", "--field-selector", "status.successful=0");
+    const { problem, next } = await diagnosed(stack, "templates-missing");
+    assert.match(problem, /-backup-list, \S+-restore-template, \S+-safety-template, \S+-replay-template/);
+    assert.match((await stack.upped()).text, /the Job \S+-restore-template was deleted/);
+
+    await loseAllVolumes(stack);
+    const isLost = async () => (await cli(stack, "doctor -o json")).stdout.includes("all-volumes-lost");
+    await waitFor("the empty member", isLost, { limit: 180, interval: 2000 });
+    await diagnosed(stack, "templates-missing");
+    const { status, stderr } = await cli(stack, "restore backup:latest --yes");
+    assert.deepEqual([status, stderr.includes(`Next: ${next}`)], [3, true], stderr);
+    await follow(stack, next);
+    await cliOk(stack, "restore backup:latest --yes");
+}
+
 describe("a sweep of unfinished Jobs", () => {
     it("is named by the doctor, by pulumi up and by a restore, whose repair works without a quorum", () =>
-        oneMember({ backup: ON_VOLUME }, async (stack) => {
-            await cliOk(stack, "backup now");
-            await stack.kubectl("delete", "jobs", "--field-selector", "status.successful=0");
-            const { next } = await diagnosed(stack, "templates-missing");
-            assert.match((await stack.upped()).text, /the Job \S+-restore-template was deleted/);
-
-            await loseAllVolumes(stack);
-            const { status, stderr } = await cli(stack, "restore backup:latest --yes");
-            assert.deepEqual([status, stderr.includes(`Next: ${next}`)], [3, true], stderr);
-            await follow(stack, next);
-            await cliOk(stack, "restore backup:latest --yes");
-        }));
+        Bucket.with((bucket) =>
+            oneMember({ backup: { ...bucket.backup, recoveryWindow: "1d" } }, restoreAfterSweep, bucket),
+        ));
 });
