@@ -1,66 +1,15 @@
 /** `restart`: recreates the members' pods one at a time, and keeps their data. */
-import { setTimeout as sleep } from "timers/promises";
-
 import type { Cluster } from "../cluster/cluster";
-import { isHealthy, mayBeServing } from "../cluster/evidence";
-import { disrupt } from "../cluster/lock";
-import { memberNamed, readView, type Member, type View } from "../cluster/view";
-import { awaitSuccessor, LIMIT_MINUTES } from "../cluster/wait";
-import { carryOut, refuseIfChanged, type Plan, type SafetyOptions, type Step } from "../plans/plan";
-import { isSmall, planRestart } from "../plans/repairs";
-import { afterFirstChange } from "../support/errors";
-import { log, logOnce } from "../support/output";
+import { readView } from "../cluster/view";
+import { carryOut, type SafetyOptions } from "../plans/plan";
+import { planRestart } from "../plans/repairs";
+import { restartInTurn } from "../procedures/rolling-restart";
 
 export async function restart(cluster: Cluster, options: SafetyOptions, ordinal?: number): Promise<number> {
     const view = await readView(cluster);
     const plan = planRestart(view, ordinal);
     return carryOut(cluster, options, plan, async () => {
-        for (const [index, step] of plan.steps.entries()) {
-            log(`- restarting ${step.member}`);
-            await stop(cluster, plan, step, ordinal === undefined).catch(afterFirstChange(index > 0));
-            await awaitSuccessor(cluster, memberNamed(view, step.member!));
-        }
+        await restartInTurn(view, plan, ordinal === undefined);
         return { value: { restarted: plan.steps.map(({ member }) => member) }, text: "restarted, and Ready again" };
     });
-}
-
-/** Returns once the confirmed pod is being stopped or gone, even if another process has deleted it. */
-async function stop(cluster: Cluster, plan: Plan, step: Step, needsAll: boolean): Promise<void> {
-    const report = logOnce();
-    const decide = (view: View) => {
-        const member = memberNamed(view, step.member!);
-        if (member.pod?.metadata?.uid !== step.pod) {
-            return async () => true;
-        }
-        if (needsAll && !view.members.every(isHealthy)) {
-            return "every member must be healthy";
-        }
-        refuseIfChanged({ ...plan, steps: [step] }, planRestart(view, member.ordinal));
-        return () => stopNow(view, member, report);
-    };
-    const end = performance.now() + LIMIT_MINUTES * 60_000;
-    while (!(await disrupt(cluster, `restart ${step.member}`, decide))) {
-        if (performance.now() > end) {
-            throw new Error(
-                `${step.member} could not be evicted within ${LIMIT_MINUTES} min. Next: ${cluster.command("doctor")}`,
-            );
-        }
-        await sleep(5000);
-    }
-}
-
-/** Evicts a member that may be serving, so that the API server checks the disruption budget at that instant. */
-async function stopNow(view: View, member: Member, report: (line: string) => void): Promise<boolean> {
-    if (isSmall(view) || !mayBeServing(member)) {
-        await view.cluster.remove("pods", member.pod!);
-        return true;
-    }
-    const { status, stderr } = await view.cluster.evict(member.pod!);
-    if (/\(Forbidden\)/.test(stderr)) {
-        throw new Error(`cannot evict ${member.name}: ${stderr.trim()}`);
-    }
-    if (status !== 0) {
-        report(`waiting: ${stderr.trim()}`);
-    }
-    return status === 0;
 }
