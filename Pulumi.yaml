@@ -421,7 +421,7 @@ config:
     description: |-
       Root password, 8 to 72 printable ASCII characters. Set it with --secret.
       If not set: generated.
-      A change is refused without previousRootPassword, unless it is the current password; with it, the password is rotated without a restart.
+      A change is refused without previousRootPassword, unless it is the current password; with it, the password is rotated, and etcd restarts in one pod at a time.
   previousRootPassword:
     default: ""
     description: |-
@@ -452,7 +452,7 @@ config:
     default: {}
     description: |-
       etcd users for applications, by name.
-      A change is applied in place, without restarts.
+      A change is applied in place. If it takes access away, etcd then restarts in one pod at a time.
       Example:
         pulumi config set --path 'clients.orders.access[0].prefix' /orders/
   tls:

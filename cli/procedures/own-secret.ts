@@ -2,13 +2,15 @@
 import type { V1Secret } from "@kubernetes/client-node";
 
 import { PASSWORD_KEY } from "../../components/etcd-cluster/for-cli";
-import { ETCDCTL } from "../cluster/cluster";
+import { ETCDCTL, type Cluster } from "../cluster/cluster";
 import { isHealthy } from "../cluster/evidence";
 import { memberVariable, readView, type View } from "../cluster/view";
 import { awaitView } from "../cluster/wait";
 import { carryOut, type Plan, type SafetyOptions } from "../plans/plan";
-import { Refusal } from "../support/errors";
+import { planRestart } from "../plans/repairs";
+import { afterFirstChange, Refusal } from "../support/errors";
 import { log } from "../support/output";
+import { restartInTurn } from "./rolling-restart";
 import { newPassword, OLD_PASSWORD_IS_LOST } from "./root-password";
 
 /** Succeeds if the pod's Secret has the password on standard input, and etcd accepts it. */
@@ -27,8 +29,18 @@ export async function rotateOwnSecret(view: View, name: string, options: SafetyO
     const key = memberVariable(view, "PASSWORD_KEY") ?? PASSWORD_KEY;
     const text = (await readRotatableSecret(view, name, key)).data!.previous
         ? `This finishes the rotation in the Secret ${name}, and removes the old password from it.`
-        : `This puts a new, random root password into the Secret ${name}. No member restarts.`;
-    const plan: Plan = { text: [text, OLD_PASSWORD_IS_LOST], steps: [{ action: "update" }], risks: [] };
+        : `This puts a new, random root password into the Secret ${name}.`;
+    const { steps, risks, text: restarts } = planRestart(view);
+    const plan: Plan = {
+        text: [
+            text,
+            "Watches of the old password stay open until their member restarts.",
+            ...restarts,
+            OLD_PASSWORD_IS_LOST,
+        ],
+        steps: [{ action: "update" }, ...steps],
+        risks,
+    };
     return carryOut(cluster, options, plan, async () => {
         let secret = await readRotatableSecret(await readView(cluster), name, key);
         if (!secret.data!.previous) {
@@ -37,6 +49,8 @@ export async function rotateOwnSecret(view: View, name: string, options: SafetyO
         }
         log("- waiting a minute or two, until every member has the new password");
         await awaitView(cluster, "the new password", (current) => checkPassword(current, secret.data![key]!));
+        // The old password stays in the Secret until then, so that a second run repeats the restarts.
+        await restartAll(cluster).catch(afterFirstChange());
         // The write fails if another client has changed the Secret meanwhile.
         delete secret.data!.previous;
         await cluster.write(secret);
@@ -45,6 +59,12 @@ export async function rotateOwnSecret(view: View, name: string, options: SafetyO
             text: `rotate root-password: finished. The new password is in the Secret ${name}.`,
         };
     });
+}
+
+/** Plans again, because a pod that was recreated before the password changed must restart too. */
+async function restartAll(cluster: Cluster): Promise<void> {
+    const view = await readView(cluster);
+    await restartInTurn(view, planRestart(view), true);
 }
 
 /** What each tool leaves in the labels, annotations or field managers of its objects. */

@@ -5,6 +5,7 @@ import { COMPONENT_TYPE, PASSWORD_KEY } from "../../components/etcd-cluster/for-
 import { RESOURCE_NAME } from "../../stacks/records";
 import { readPasswords } from "./applied";
 import type { Procedure } from "./procedure";
+import { ENDS_WATCHES } from "./rotations";
 
 export const newPassword = (): string => randomBytes(24).toString("hex");
 
@@ -20,7 +21,7 @@ export const PASSWORD_ROTATION: Procedure = {
     next: (settings) => ({
         effect: settings.isRotating
             ? "The old password is removed from the Secret."
-            : "Root gets a new, random password, and the old one stops working. No member restarts.",
+            : `Root gets a new, random password, and the old one stops working. ${ENDS_WATCHES}`,
         settings: { ...settings, isRotating: !settings.isRotating },
         isLast: settings.isRotating,
     }),

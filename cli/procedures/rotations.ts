@@ -5,6 +5,7 @@ import { quoted } from "../support/output";
 import type { Procedure } from "./procedure";
 
 export const RESTARTS = "The members restart one at a time.";
+export const ENDS_WATCHES = "The members restart one at a time, to end its open watches.";
 
 export const CA_ROTATION: Procedure = {
     subject: "ca",
@@ -63,7 +64,7 @@ export const loginRotation = (client: string): Procedure => ({
               }
             : {
                   first: `Restart the application, or make it read the Secret ${secret} again.`,
-                  effect: "The old user is deleted.",
+                  effect: `The old user is deleted. ${ENDS_WATCHES}`,
                   settings: withUsers(current),
                   isLast: true,
               };

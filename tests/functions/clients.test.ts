@@ -16,7 +16,7 @@ function reconcile(
     }
     const { out } = shell.run(
         `clients_find_voter() { [ "${fails}" != ask ]; }
-        logins_record() { :; }
+        logins_record() { :; }; revocation_begin() { :; }; revocation_record() { :; }
         etcd_ctl() {
             shift
             case "$*" in
@@ -112,7 +112,8 @@ describe("client users", () => {
     });
 
     it("need no list file, and log no error about it, when no client is declared", () => {
-        const stubs = "clients_find_voter() { :; }; etcd_ctl() { :; }; logins_record() { :; }";
+        const stubs =
+            "clients_find_voter() { :; }; etcd_ctl() { :; }; logins_record() { :; }; revocation_record() { :; }";
         const { status, said } = new Shell(["rollout/rollout"]).run(`${stubs}; clients_reconcile`);
         assert.deepEqual([status, said], [0, ""]);
     });

@@ -257,6 +257,12 @@ describe("a rollout step after a change to clients", () => {
         }
     });
 
+    it("keeps waiting until every member has restarted, if access was revoked", () => {
+        const { out, statusText } = stepWith("", [...STATE, "revoked 5", "revoked-1 5"]);
+        assert.equal(out, `${APPLIED}; again`);
+        assert.match(statusText!, /^waiting: set-2 is down\. Access was revoked, .*: set-2 set-0\.$/);
+    });
+
     it("does not apply it again", () => {
         const { out, statusText } = stepWith("LOGINS='h1 kept leaked'");
         assert.deepEqual([out, statusText], ["again", WAITING]);

@@ -11,12 +11,16 @@ describe("a member with a leader", () => {
         new Shell(START).run(`etcd_read_metrics() { HAS_LEADER=1; }
             publish_bootstrapped() { :; }; auth_verify() { :; }; epoch_reconcile() { :; }; address_update_peer_url() { :; }; scale_down_reconcile() { :; }
             reconcile_peer_is_missing() { return 1; }
-            ${named("publish_reconcile", "downgrade_reconcile", "join_promote", "reconcile_stuck_learner")}
+            ${named("publish_reconcile", "streams_reconcile", "downgrade_reconcile", "join_promote", "reconcile_stuck_learner")}
             ${code}
             reconcile_round`).out;
 
     it("acts on the ConfigMap only in a round that has read it", () => {
-        assert.deepEqual(round("cluster_state_read() { :; }"), ["publish_reconcile", "downgrade_reconcile"]);
+        assert.deepEqual(round("cluster_state_read() { :; }"), [
+            "publish_reconcile",
+            "streams_reconcile",
+            "downgrade_reconcile",
+        ]);
         assert.deepEqual(round(failing("cluster_state_read")), []);
     });
 

@@ -152,7 +152,8 @@ describe("the names that outlive a release", () => {
             `accepted-N previous-cluster-ids replacement replaced old-members certificate-settings
             initialClusterSize kept kept-generation formation member-N formed root epoch-N repair downgrade storage-N v2-N
             recovery-begun recovered recovered-members recovery-refused recovery-hold
-            rolled-out logins logins-recovered rollback empty-N storage-migration retained-volumes pvc-metadata lock revisions`,
+            rolled-out logins logins-recovered rollback empty-N storage-migration retained-volumes pvc-metadata lock revisions
+            revoked revoked-N restart rotated`,
         );
     });
 

@@ -8,10 +8,11 @@ import * as pulumi from "@pulumi/pulumi";
 import type { EtcdClient } from "../../components";
 import { userListSecret } from "../../components/etcd-cluster/resources/clients/secrets";
 import { valueOf } from "../support/unit/mocks";
-import { base64, call, login, put, readPrefix } from "../support/shell/client";
+import { base64, call, login, put, readPrefix, Writer } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";
 import type { FakePod } from "../support/shell/pod";
 import { PodObjects } from "../support/shell/pod-objects";
+import { areOpen, OpenWatch } from "../support/shell/watch";
 import { optionsOf } from "../support/unit/options";
 
 const PASSWORD = "password-of-an-application";
@@ -92,7 +93,7 @@ describe("client users", () => {
 
             const access = [{ prefix: "/orders/" }, { key: "/shared", rights: "read" as const }];
             await rollOut(cluster, { orders: { access }, boss: { admin: true }, all: { access: [{ prefix: "" }] } });
-            const orders = await as("orders");
+            let orders = await as("orders");
             await put(url, "/orders/1", "a", orders);
             await put(url, "/shared", "b", await as("boss"));
             await put(url, "\u0001first", "c", await as("all"));
@@ -107,7 +108,8 @@ describe("client users", () => {
                 { key: "/a", rangeEnd: "/c" },
             ];
             await rollOut(cluster, { orders: { access: other }, boss: { access: [{ key: "--odd" }] } });
-            // A simple token stays valid, with the new permissions.
+            // etcd has restarted, and forgotten its simple tokens.
+            orders = await as("orders");
             await assert.rejects(put(url, "/orders/2", "a", orders), denied);
             assert.deepEqual([...(await readPrefix(url, "/orders/", orders)).values()], ["a"]);
             await put(url, "/b", "a", orders);
@@ -191,6 +193,7 @@ describe("a removed client", function () {
     const admins = (...names: string[]) => Object.fromEntries(names.map((name) => [name, { admin: true }]));
     let cluster: Cluster;
     let pods: PodObjects;
+    let remaining: OpenWatch[];
 
     const loginAs = (name: string) => login(cluster.pod(0).clientUrl, PASSWORD, undefined, name);
 
@@ -200,38 +203,83 @@ describe("a removed client", function () {
         await pods.condition(ordinal, "False");
     }
 
+    const starts = () => cluster.pods.map((pod) => pod.log.match(/"msg":"starting an etcd server"/g)?.length);
+
+    async function watchAs(name: string, ordinal: number): Promise<OpenWatch> {
+        const url = cluster.pod(ordinal).clientUrl;
+        return OpenWatch.on(url, "key", await login(url, PASSWORD, undefined, name));
+    }
+
     before(async () => {
         ({ cluster, pods } = await PodObjects.ofThree("new"));
         await pods.reset("new", "new", "new");
-        await rollOut(cluster, admins("kept", "first", "second", "third"), UNCHANGED);
-        await lose(2);
-        await cluster.allReady(0, 1);
+        await rollOut(cluster, admins("kept", "watcher", "first", "second"), UNCHANGED);
     });
 
     afterEach(() => Promise.all(cluster.jobs.map((job) => job.vanish())));
     after(() => cluster.destroy());
 
-    it("is deleted while one of three members is down, although the rollout waits for that member", async () => {
-        const token = await cluster.waitFor("a login", () => loginAs("first"));
-        const job = await startRollout(cluster, admins("kept", "second", "third"), { MEMBERS_TRIGGER: "changed" });
-        await cluster.waitFor("the rollout to wait after the deletion", () =>
-            /deleted user first,.*waiting: pod \S+-2 is not Ready/s.test(job.said),
+    it("has no open watch after the rollout, which restarts one member at a time and loses no write", async () => {
+        const watches = await Promise.all([0, 1, 2].map((ordinal) => watchAs("watcher", ordinal)));
+        const before = starts();
+        const writer = new Writer(() => cluster.pods.map(({ clientUrl }) => clientUrl), PASSWORD, "w/", "kept", 100);
+        const job = await startRollout(cluster, admins("kept", "first", "second"), UNCHANGED);
+        let fewest = 3;
+        await cluster
+            .waitFor("the rollout to end", async () => {
+                const answers = await Promise.allSettled(cluster.pods.map((pod) => fetch(`${pod.clientUrl}/version`)));
+                fewest = Math.min(fewest, answers.filter(({ status }) => status === "fulfilled").length);
+                return job.exit;
+            })
+            .finally(() => writer.stop());
+        assert.equal(job.exit!.code, 0, job.said);
+        assert.deepEqual(areOpen(watches), [false, false, false]);
+        assert.equal(fewest, 2);
+        assert.deepEqual(
+            starts(),
+            before.map((count) => count! + 1),
         );
-        await assert.rejects(loginAs("first"), /authentication failed/);
-        await assert.rejects(put(cluster.pod(0).clientUrl, "key", "value", token), /invalid auth token/);
-        await loginAs("kept");
-        assert.equal(job.exit, undefined, job.said);
+        assert.deepEqual([await pods.stopping(), cluster.pods.map(({ restarts }) => restarts)], [[], [0, 0, 0]]);
+        assert.deepEqual(await writer.lost(cluster.pod(0).clientUrl), []);
+        assert.match((await cluster.readClusterState()).lock!, /^\d+$/, "the lock must be free");
     });
 
-    it("lets the rollout succeed with that member down, if only the clients have changed", async () => {
-        const job = await rollOut(cluster, admins("kept", "third"), UNCHANGED);
+    it("is deleted while one of three members is down, and the failure names the watches that remain", async () => {
+        await lose(2);
+        await cluster.allReady(0, 1);
+        const token = await cluster.waitFor("a login", () => loginAs("first"));
+        remaining = await Promise.all([0, 1].map((ordinal) => watchAs("first", ordinal)));
+        const job = await startRollout(cluster, admins("kept", "second"), { ...UNCHANGED, NO_PROGRESS_SECONDS: "8" });
+        await cluster.waitFor("the rollout to end", () => job.exit);
+        assert.equal(job.exit!.code, 1, job.said);
+        assert.match(job.file("state/verdict"), /-2 is not Ready.* open watches continue until .*-1 \S+-0\./);
+        await assert.rejects(loginAs("first"), /authentication failed/);
+        await assert.rejects(put(cluster.pod(0).clientUrl, "key", "value", token), /invalid auth token/);
+        await put(cluster.pod(0).clientUrl, "key", "late", await loginAs("kept"));
+        await cluster.waitFor("the value in both watches", () => remaining.every((watch) => watch.hasSeen("late")));
+    });
+
+    it("loses those watches in the next rollout, which spares the member that has returned", async () => {
+        await cluster.pod(2).create();
+        await cluster.allReady();
+        await pods.condition(2, "True");
+        const [first, second, returned] = starts();
+        await rollOut(cluster, admins("kept", "second"), UNCHANGED);
+        assert.deepEqual(areOpen(remaining), [false, false]);
+        assert.deepEqual(starts(), [first! + 1, second! + 1, returned]);
+    });
+
+    it("is unlike a new client, which needs no restart and only a quorum", async () => {
+        await lose(2);
+        await cluster.allReady(0, 1);
+        const job = await rollOut(cluster, admins("kept", "second", "third"), UNCHANGED);
         assert.match(job.file("state/verdict"), /^the client users are up to date, and no member needs a restart/);
-        await assert.rejects(loginAs("second"), /authentication failed/);
+        await loginAs("third");
     });
 
     it("is named in the failure message if there is no quorum", async () => {
         await lose(1);
-        const job = await startRollout(cluster, admins("kept"), { ...UNCHANGED, NO_PROGRESS_SECONDS: "5" });
+        const job = await startRollout(cluster, admins("kept", "second"), { ...UNCHANGED, NO_PROGRESS_SECONDS: "5" });
         await cluster.waitFor("the rollout to end", () => job.exit);
         assert.equal(job.exit!.code, 1, job.said);
         assert.match(job.file("state/verdict"), /These removed logins are still valid, [^:]*: third\./);

@@ -47,6 +47,7 @@ describe("EtcdCluster", () => {
             "kubernetes:rbac.authorization.k8s.io/v1:Role etcd-rollout",
             "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd",
             "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd-rollout",
+            "pulumi:index:Stash etcd-access",
             "pulumi:index:Stash etcd-ca-first-expiry",
             "pulumi:index:Stash etcd-complete",
             "pulumi:index:Stash etcd-default-images",
@@ -384,7 +385,7 @@ describe("EtcdCluster's arguments", () => {
         const [cluster, registered] = await registerCluster({ replicas: 5 }, {}, true);
         assert.equal(await isKnown(cluster.rootPassword), false);
         assert.equal(await isKnown(cluster.initialClusterToken), false);
-        assert.equal(registered.length, 40);
+        assert.equal(registered.length, 41);
         assert.equal((await valueOf(cluster.endpoints)).length, 5);
     });
 });

@@ -8,6 +8,7 @@ import { EtcdStack } from "../../support/e2e/stack";
 import { runbook, typed } from "../../support/runbook";
 import { login } from "../../support/shell/client";
 import { waitFor } from "../../support/shell/wait";
+import { OpenWatch } from "../../support/shell/watch";
 
 const PAUSED = 4;
 
@@ -77,7 +78,9 @@ describe("etcd-cluster's procedures", function () {
             await exits(3, "rotate root-password --yes"),
             /Finish it first: etcd-cluster rotate login orders --stack \S+test /,
         );
+        const watch = await OpenWatch.on(view.endpoint, "/orders/1", await logIn(old));
         await typed(stack, runbook("Rotate a login", "docs/clients.md")[0]!);
+        assert.equal(watch.isOpen, false);
         await logIn(await read());
         await assert.rejects(logIn(old), /authentication failed/);
     });
@@ -109,7 +112,9 @@ describe("etcd-cluster's procedures", function () {
     it("rotate a root password in the user's Secret, and in the stack's config", async () => {
         const [out, back] = runbook("Move the root password", "docs/tls-and-secrets.md");
         await typed(stack, out!);
+        const watch = await OpenWatch.on(view.endpoint, "key", await login(view.endpoint, view.password));
         await cliOk(stack, "rotate root-password --yes");
+        assert.equal(watch.isOpen, false);
         const second = await secret("etcd-root", "password");
         await login(view.endpoint, second);
         await assert.rejects(login(view.endpoint, view.password), /authentication failed/);

@@ -21,6 +21,7 @@ import { DAMAGE } from "../../support/corruption";
 import { readyMeansReachable } from "../../support/reachability";
 import { login, Writer } from "../../support/shell/client";
 import { waitFor } from "../../support/shell/wait";
+import { OpenWatch } from "../../support/shell/watch";
 
 const MEGABYTES = 60;
 /** At full speed, etcd takes CPU from every step. */
@@ -93,21 +94,31 @@ describe("a cluster with 60 MB of data", function () {
         await application.started();
     });
 
-    it("revokes one client and adds another while a member is down", () =>
+    it("revokes a client while a member is down, ends its watch once that member is back, and adds another", () =>
         underLoad(async () => {
+            const logIn = ({ username, password }: ApplicationSecret) =>
+                login(view.endpoint, password, undefined, username);
             const leaked = await secretOf(stack, "leaked");
+            const watch = await OpenWatch.on(view.endpoints[0]!, "/orders/1", await logIn(leaked));
             const { name, node } = (await view.pods())[2]!;
             // The member's volume is on that node, so its pod stays Pending.
             await stack.kubectl("cordon", node);
             await stack.kubectl("delete", "pod", name);
             await stack.unsetAt("clients.leaked");
             await stack.configureAll({ clients: { added: ORDERS } });
-            await stack.upped();
-            const logIn = ({ username, password }: ApplicationSecret) =>
-                login(view.endpoint, password, undefined, username);
-            await assert.rejects(logIn(leaked), /authentication failed/);
+            const uncordonOnceRevoked = async () => {
+                const isRevoked = () =>
+                    logIn(leaked).then(
+                        () => false,
+                        (error) => /authentication failed/.test(String(error)),
+                    );
+                await waitFor("the revocation", isRevoked, { limit: 300, interval: 2000 });
+                assert.ok(watch.isOpen, "no member may restart while another is down");
+                await stack.kubectl("uncordon", node);
+            };
+            await Promise.all([stack.upped(), uncordonOnceRevoked()]);
+            assert.equal(watch.isOpen, false);
             await logIn(await secretOf(stack, "added"));
-            await stack.kubectl("uncordon", node);
             await view.settled(3);
         }));
 

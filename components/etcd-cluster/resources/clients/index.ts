@@ -23,13 +23,14 @@ function registerLogin(name: string, client: ClientLayout, generation: number, p
     const resource = `${name}-client-${client.name}-${generation}`;
     // etcd cannot add a password to a passwordless user, so that change needs a new user.
     const keepers = { login: client.login === "certificate" ? "certificate" : "password" };
-    const suffix = new random.RandomString(resource, { length: 8, special: false, upper: false, keepers }, { parent })
-        .result;
-    const user = suffix.apply((text) => `${client.name}-${text}`);
-    if (client.login === "certificate") {
-        return { user };
-    }
-    return { user, password: new random.RandomPassword(resource, { length: 32, special: false }, { parent }).result };
+    const password =
+        client.login === "certificate"
+            ? undefined
+            : new random.RandomPassword(resource, { length: 32, special: false }, { parent });
+    // The rollout never changes a user's password, so `pulumi up --replace` of the password must replace the user.
+    const opts = { parent, replaceWith: password && [password] };
+    const suffix = new random.RandomString(resource, { length: 8, special: false, upper: false, keepers }, opts).result;
+    return { user: suffix.apply((text) => `${client.name}-${text}`), ...(password && { password: password.result }) };
 }
 
 /** The users that the rollout creates. */

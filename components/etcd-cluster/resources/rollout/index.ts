@@ -11,6 +11,7 @@ import { registerAccess } from "../shared/rbac";
 import { registerScripts } from "../shared/scripts";
 import { rolloutJob } from "./job";
 import { rolloutAccess } from "./rbac";
+import { registerAccessRecord } from "./revocation-warning";
 import { runningVersion } from "./running-version";
 
 /** What the other features have registered. */
@@ -45,6 +46,7 @@ export function registerRollout(
         parent,
         dependsOn: [...allOf(after), ...clients.userList, ...own],
     });
+    registerAccessRecord(context, { users: clients.logins?.users ?? [], rotation: credentials.rotation }, job);
     return { rolledOut: [job], version: runningVersion(context, job) };
 }
 

@@ -83,6 +83,8 @@ function rolloutPod(
             CERTIFICATE_SETTINGS: awaitsCertificate(options) && certificateSettings(options),
             // Identifies the desired users and permissions without their passwords; see scripts/rollout/logins.sh.
             LOGINS: logins && pulumi.all(logins.users).apply((names) => [hash(clients), ...names].join(" ")),
+            // A new value makes the members restart; see scripts/rollout/revocation.sh.
+            ROTATION: rotation?.apply(hash),
         }),
         ...migrationVariables(options),
         ...variables({ STORAGE_TARGET: confirmationOf(options), PVC_METADATA: pvcMetadata }),

@@ -83,6 +83,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/member/reconcile/v2.sh"
 . "$SCRIPTS_DIR/member/reconcile/auth.sh"
 . "$SCRIPTS_DIR/member/reconcile/downgrade.sh"
+. "$SCRIPTS_DIR/member/reconcile/streams.sh"
 . "$SCRIPTS_DIR/member/reconcile/reconcile.sh"
 
 # main: decides, launches etcd and handles its exit, until the pod is stopped.

@@ -69,7 +69,7 @@ abort_if_recovery_blocked() {
 # abort_with TEXT: fails the Job with this termination message. Running members are left alone.
 abort_with() {
     local text="$1" warning
-    warning=$(logins_warning)
+    warning=$(logins_warning)$(revocation_warning)
     # A timeout message quotes the last status, which may hold the warning already.
     case $text in
         *"$warning"*) ;;

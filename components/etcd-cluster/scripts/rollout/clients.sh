@@ -11,7 +11,7 @@ CLIENTS=$SECRETS_DIR/clients/list
 
 # clients_reconcile_if_changed: applies a changed list. A quorum is enough, because a revocation must not wait for every member.
 clients_reconcile_if_changed() {
-    if logins_are_applied || ! clock_every 3 clients; then return 1; fi
+    if { logins_are_applied && ! revocation_is_unrecorded; } || ! clock_every 3 clients; then return 1; fi
     clients_reconcile && event_emit Normal Progress 'the client users are up to date'
 }
 
@@ -27,7 +27,7 @@ clients_reconcile() {
     while read -r kind name password; do
         if [ "$kind" = user ]; then clients_ensure "$name" "$password" || return 1; fi
     done <"$list"
-    if logins_record; then return 0; fi
+    if revocation_record && logins_record; then return 0; fi
     CTL_ERROR="etcd has them, but the cluster state could not be updated: $KUBE_ERROR"
     return 1
 }
@@ -46,8 +46,21 @@ clients_is_declared() {
     awk -v name="$1" '$1 == "user" && $2 == name { found = 1 } END { exit !found }' "$2"
 }
 
+# clients_begin_revocation: call it before any step that takes access away. Fails with CTL_ERROR.
+clients_begin_revocation() {
+    if revocation_begin; then return 0; fi
+    CTL_ERROR="the cluster state could not be updated: $KUBE_ERROR"
+    return 1
+}
+
+# clients_is_admin NAME: whether the list gives this user the role root.
+clients_is_admin() {
+    grep -Fqx -e "admin $1" "$CLIENTS"
+}
+
 # clients_delete NAME: deletes the user, then the role that marks it as managed.
 clients_delete() {
+    clients_begin_revocation || return 1
     if ! etcd_ctl "$VOTER" user delete "$1" >/dev/null && ! clients_is_not_found user; then return 1; fi
     etcd_ctl "$VOTER" role delete "client:$1" >/dev/null || return 1
     log "deleted user $1, which is not declared in clients"
@@ -73,7 +86,7 @@ clients_ensure() {
     fi
     roles=" $(sed -n 's/^Roles: *//p' "$SCRATCH_DIR/user") "
     clients_set_role "$1" "client:$1" yes "$roles" || return 1
-    clients_set_role "$1" root "$(awk -v name="$1" '$1 == "admin" && $2 == name { print "yes" }' "$CLIENTS")" "$roles"
+    clients_set_role "$1" root "$(clients_is_admin "$1" && echo yes)" "$roles"
 }
 
 # clients_add_user NAME PASSWORD: creates the user. The password goes through stdin to stay out of the process list.
@@ -95,7 +108,7 @@ clients_set_role() {
     if [ -n "$3" ]; then
         etcd_ctl "$VOTER" user grant-role "$1" "$2" >/dev/null
     else
-        etcd_ctl "$VOTER" user revoke-role "$1" "$2" >/dev/null
+        clients_begin_revocation && etcd_ctl "$VOTER" user revoke-role "$1" "$2" >/dev/null
     fi
 }
 
@@ -106,6 +119,7 @@ clients_sync_permissions() {
     etcd_ctl "$VOTER" role get "client:$1" -w json >"$SCRATCH_DIR/role" || return 1
     clients_parse_permissions <"$SCRATCH_DIR/role" >"$SCRATCH_DIR/granted"
     awk -v name="$1" '$1 == "grant" && $2 == name { print $3, $4, $5 }' "$CLIENTS" >"$SCRATCH_DIR/declared"
+    if ! clients_is_admin "$1" && ! grants_cover "$SCRATCH_DIR/declared" "$SCRATCH_DIR/granted"; then clients_begin_revocation || return 1; fi
     while read -r permission key end; do
         case $(clients_permission_state "$permission" "$key" "$end") in
             same) continue ;;

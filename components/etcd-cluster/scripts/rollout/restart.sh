@@ -1,5 +1,5 @@
 #!/bin/sh
-# Chooses the pod to restart and stops it: an unready pod is deleted, a healthy pod is evicted.
+# Chooses the pod to restart and stops it: an unready pod is deleted, a healthy pod is evicted. After a revocation, only etcd restarts.
 #
 # Sets: STOP_REQUESTED
 
@@ -139,4 +139,19 @@ restart_evict() {
     printf '{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"%s","namespace":"%s"},"deleteOptions":{"preconditions":{"uid":"%s"}}}' \
         "$SET_NAME-$1" "$POD_NAMESPACE" "$uid" >"$SCRATCH_DIR/eviction"
     kube create --raw "$path" -f "$SCRATCH_DIR/eviction" >/dev/null
+}
+
+# restart_in_pod: asks one member of the healthy cluster to restart etcd; see revocation.sh. Each call renews the lock, so the lock
+# expires while the cluster is unhealthy. A member that was asked may be stopping already, so no other is asked until it has restarted.
+restart_in_pod() {
+    local due ordinal
+    due=$(revocation_members_due)
+    ordinal=$(cluster_state_get restart | cut -d ' ' -f 1)
+    # shellcheck disable=SC2086 # one word per ordinal
+    if ! text_has_line "${ordinal:-none}" "$due"; then ordinal=$(restart_pick_next $due); fi
+    if disruption_others_stay "$ordinal" && lock_take && cluster_state_ensure restart "$ordinal pod $POD_NAME"; then
+        log_status "restarting etcd in pod $SET_NAME-$ordinal, to end the watches of revoked access"
+    else
+        log_status "waiting to restart etcd in pod $SET_NAME-$ordinal: $KUBE_ERROR"
+    fi
 }

@@ -10,6 +10,7 @@
 #   healthy, a volume outdated      during a storage migration, delete that PVC and restart its pod, in the order below
 #   healthy, a follower outdated    restart the one with the highest ordinal
 #   healthy, the leader outdated    restart it last; its preStop hook transfers leadership
+#   healthy, access was revoked     restart etcd inside each pod that has not restarted since, in the same order
 #   healthy, nothing outdated       reconcile the client users, turn auth off if AUTH is off, and exit
 #
 # Healthy means that every desired pod is Ready and that the member list holds exactly these pods, all as started voters. A Ready
@@ -47,9 +48,11 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/rollout/health.sh"
 . "$SCRIPTS_DIR/rollout/restart.sh"
 . "$SCRIPTS_DIR/rollout/logins.sh"
+. "$SCRIPTS_DIR/rollout/revocation.sh"
 . "$SCRIPTS_DIR/rollout/abort.sh"
 . "$SCRIPTS_DIR/rollout/wait.sh"
 . "$SCRIPTS_DIR/rollout/certificate.sh"
+. "$SCRIPTS_DIR/rollout/grants.sh"
 . "$SCRIPTS_DIR/rollout/clients.sh"
 . "$SCRIPTS_DIR/rollout/volumes.sh"
 . "$SCRIPTS_DIR/rollout/metadata.sh"
@@ -79,13 +82,14 @@ main() {
     file_read "$STATE_DIR/status" >"$TERMINATION_LOG" || true
 }
 
-# made_progress: whether a pod of the newest revision is Ready for the first time, or the replica count has a new value. A pod
-# that flaps, or is recreated without becoming Ready, is not progress.
+# made_progress: whether a pod of the newest revision is Ready for the first time, a member has restarted after a revocation, or the
+# replica count has a new value. A pod that flaps, or is recreated without becoming Ready, is not progress.
 made_progress() {
     local line result=1
     {
         echo "replicas $STS_REPLICAS"
         pods_updated_uids | sed 's/^/pod /'
+        echo "due $(revocation_members_due | wc -l)"
     } >"$SCRATCH_DIR/good"
     while read -r line; do
         if grep -Fqx -e "$line" "$STATE_DIR/progress"; then continue; fi
@@ -118,7 +122,7 @@ step() {
         abort_with "StatefulSet $SET_NAME is scaled to 0, so nothing was changed in etcd, including its passwords and users. Keep the current settings and run pulumi up --refresh --target '**etcd:*:*Cluster**' to start the members and apply them"
     fi
     if clients_reconcile_if_changed; then
-        if members_are_unchanged; then
+        if members_are_unchanged && [ -z "$(revocation_members_due)" ]; then
             log_status "the client users are up to date, and no member needs a restart"
             return 0
         fi
@@ -150,7 +154,7 @@ step() {
     why=$(health_problems)
     if [ -z "$why" ]; then why=$(health_split_brain); fi
     if [ -n "$why" ]; then
-        warning=$(logins_warning)
+        warning=$(logins_warning)$(revocation_warning)
         log_status "waiting: ${why%; }${warning:+.$warning}"
         return 1
     fi
@@ -163,6 +167,10 @@ restart_next() {
     outdated=$(volumes_outdated)
     # shellcheck disable=SC2046,SC2086 # one word per ordinal
     ordinal=$(restart_pick_next ${outdated:-$(pods_outdated)})
+    if [ -z "$ordinal" ] && ! revocation_is_pending && [ -n "$(revocation_members_due)" ]; then
+        restart_in_pod
+        return 1
+    fi
     if [ -z "$ordinal" ]; then
         finish
         return
@@ -193,6 +201,8 @@ finish() {
         log_status "waiting: all members run revision $REVISION, but the client users could not be updated: $CTL_ERROR"
         return 1
     fi
+    # clients_reconcile may have just revoked access.
+    if [ -n "$(revocation_members_due)" ]; then return 1; fi
     if [ "$AUTH" = off ] && ! etcd_ctl "$VOTER" auth disable >/dev/null; then
         log_status "waiting: all members run revision $REVISION, but auth could not be turned off: $CTL_ERROR"
         return 1
@@ -205,7 +215,7 @@ finish() {
         log_status "waiting: all members run revision $REVISION, but their volumes could not be updated: $KUBE_ERROR"
         return 1
     fi
-    if ! cluster_state_ensure rolled-out "$MEMBERS_TRIGGER"; then
+    if ! revocation_release || ! cluster_state_ensure rolled-out "$MEMBERS_TRIGGER"; then
         log_status "waiting: all members run revision $REVISION, but the cluster state could not be updated: $KUBE_ERROR"
         return 1
     fi

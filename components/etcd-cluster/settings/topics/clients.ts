@@ -1,7 +1,7 @@
 /** etcd users for applications. */
 import { derive } from "../../util/unresolved";
 import { CLIENTS_SETTING, clientsLayout, withClientDefaults } from "../formats/clients";
-import { NO_RESTART, type Settings } from "../values/setting";
+import { IN_PLACE, type Settings } from "../values/setting";
 
 const USERS = "decides which users are created; access, admin, namespace, labels and annotations may be Outputs";
 const GENERATIONS = "decides which users are generated";
@@ -25,6 +25,6 @@ export const CLIENTS = {
         details:
             "A name has up to 40 characters of a-z 0-9 -. Each client gets a Secret and a role with the permissions in `access`. Removing an entry deletes its user, role and Secret. Other users are never changed",
         examples: [{ orders: { access: [{ prefix: "/orders/" }] } }, { orders: { admin: true, generations: [2, 1] } }],
-        change: NO_RESTART,
+        change: `${IN_PLACE}. If it [takes access away](docs/clients.md#take-access-away), etcd then restarts in one pod at a time`,
     },
 } satisfies Partial<Settings>;

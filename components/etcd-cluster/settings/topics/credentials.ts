@@ -54,7 +54,7 @@ export const CREDENTIALS = {
         defaultText: "generated",
         description: `Root password, ${PASSWORDS}. Set it with \`--secret\``,
         examples: ["first-password", "second-password"],
-        change: "is refused without `previousRootPassword`, unless it is the current password; with it, the password is rotated without a restart",
+        change: "is refused without `previousRootPassword`, unless it is the current password; with it, the password is rotated, and etcd restarts in one pod at a time",
         refusal:
             "etcd would keep the old password while the Secret holds the new one. To rotate it, set previousRootPassword to the current password (pulumi stack output rootPassword --show-secrets). To use the PVCs of a destroyed stack, revert it and run pulumi up, which prints the step",
     },

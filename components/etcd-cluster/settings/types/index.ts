@@ -455,7 +455,8 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
     authTokenTtl?: pulumi.Input<string>;
     /**
      * Root password, 8 to 72 printable ASCII characters. Set it with `--secret`. Changing it is refused without
-     * `previousRootPassword`, unless it is the current password; with it, the password is rotated without a restart.
+     * `previousRootPassword`, unless it is the current password; with it, the password is rotated, and etcd restarts in
+     * one pod at a time.
      * @default generated
      */
     rootPassword?: pulumi.Input<string>;
@@ -496,8 +497,9 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
     /**
      * etcd users for applications, by name. A name has up to 40 characters of a-z 0-9 -. Each client gets a Secret and
      * a role with the permissions in `access`. Removing an entry deletes its user, role and Secret. Other users are
-     * never changed. Changing it is applied in place, without restarts. It cannot be an Output, because it decides
-     * which users are created; access, admin, namespace, labels and annotations may be Outputs.
+     * never changed. Changing it is applied in place. If it takes access away (docs/clients.md#take-access-away), etcd
+     * then restarts in one pod at a time. It cannot be an Output, because it decides which users are created; access,
+     * admin, namespace, labels and annotations may be Outputs.
      * @default none
      */
     clients?: Record<string, EtcdClient>;

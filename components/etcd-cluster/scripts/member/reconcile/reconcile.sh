@@ -15,6 +15,7 @@ ORPHANED=no       # whether this is a learner whose voters are gone
 reconcile_loop() {
     local pause
     trap 'kill "$ETCD"' EXIT
+    streams_note_start
     until etcd_http_get "$LOCAL_METRICS_URL/livez" >/dev/null; do sleep 0.3; done
     log_phase running
     while :; do
@@ -48,7 +49,10 @@ reconcile_round() {
     publish_bootstrapped || return 1
     reconcile_poll
     # publish_reconcile runs before auth_verify, so that a member with a quorum can veto even if its password is wrong.
-    if [ "$CLUSTER_STATE_SEEN" = yes ]; then publish_reconcile; fi
+    if [ "$CLUSTER_STATE_SEEN" = yes ]; then
+        publish_reconcile
+        streams_reconcile
+    fi
     if ! auth_verify; then
         epoch_reconcile
         # An outdated peer URL may be why this member cannot serve, or why its peers cannot reach it.

@@ -1,0 +1,59 @@
+#!/bin/sh
+# Ends the streams of revoked access. etcd checks a watch only when it starts, and cannot close a user's connections, so every member
+# restarts etcd inside its pod. The need is kept in the cluster-state ConfigMap, where it outlives this Job:
+#
+#   1  before access is taken away, `revoked` becomes `pending`; afterwards, a new value
+#   2  a member whose etcd started under that value, for whatever reason, copies it to `revoked-N`
+#   3  while the cluster is healthy, this Job holds the lock, and names one of the other members in `restart`
+#
+# member/reconcile/streams.sh is the members' side. With auth off, no access can be taken away.
+
+ROTATION=${ROTATION:-}                    # during a rotation, a fingerprint of the new root password
+
+# revocation_begin: records that access is about to be taken away. Fails with KUBE_ERROR.
+revocation_begin() {
+    if [ "$AUTH" = off ] || revocation_is_pending; then return 0; fi
+    cluster_state_set revoked pending && cluster_state_read
+}
+
+# revocation_is_pending: whether a revocation has begun, and is not known to be complete.
+revocation_is_pending() {
+    [ "$(cluster_state_get revoked)" = pending ]
+}
+
+# revocation_is_unrecorded: whether revocation_record has work to do. The members rotate the root password by themselves.
+revocation_is_unrecorded() {
+    revocation_is_pending || { [ "$AUTH" != off ] && [ -n "$ROTATION" ] && [ "$(cluster_state_get rotated)" != "$ROTATION" ]; }
+}
+
+# revocation_record: call it when etcd has the desired users and accepts the desired root password. Fails with KUBE_ERROR.
+revocation_record() {
+    if ! revocation_is_unrecorded; then return 0; fi
+    cluster_state_set revoked "$(cluster_state_get version)" && cluster_state_ensure rotated "$ROTATION" && cluster_state_read
+}
+
+# revocation_members_due: prints the ordinals that have not restarted since the last revocation, highest first. It prints nothing
+# before the cluster state was read.
+revocation_members_due() {
+    local i revoked
+    revoked=$(cluster_state_get revoked 2>/dev/null) || true
+    if [ -z "$revoked" ]; then return 0; fi
+    for i in $(pod_ordinals "$STS_REPLICAS" | sort -rn); do
+        if [ "$(cluster_state_get "revoked-$i")" != "$revoked" ]; then echo "$i"; fi
+    done
+}
+
+# revocation_release: withdraws the last request, and releases the lock. Fails with KUBE_ERROR.
+revocation_release() {
+    if [ -z "$(cluster_state_get restart)" ]; then return 0; fi
+    lock_rewrite ''
+    cluster_state_set restart ''
+}
+
+# revocation_warning: prints, after a space, the members that may still serve revoked access.
+revocation_warning() {
+    local due
+    due=$(revocation_members_due | sed "s/^/ $SET_NAME-/" | tr -d '\n')
+    if [ -z "$due" ] || revocation_is_pending; then return 0; fi
+    printf ' Access was revoked, but its open watches continue until these members have restarted:%s.' "$due"
+}
