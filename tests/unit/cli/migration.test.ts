@@ -77,7 +77,7 @@ describe("the plan of migrate from", () => {
         const own = {
             replicas: "5",
             authTokenType: " JWT",
-            version: "v3.6.15",
+            version: "v3.6.19",
             tls: "false",
             etcdFlags: '{"--max_txn_ops":"999"}',
         };
