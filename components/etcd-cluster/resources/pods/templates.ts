@@ -160,7 +160,10 @@ function spreadConstraints({
         whenUnsatisfiable,
         labelSelector: { matchLabels: labelsOf(name) },
     });
-    const zones = constraint("topology.kubernetes.io/zone", topologySpread === "hard" ? "DoNotSchedule" : "ScheduleAnyway");
+    const zones = constraint(
+        "topology.kubernetes.io/zone",
+        topologySpread === "hard" ? "DoNotSchedule" : "ScheduleAnyway",
+    );
     const nodes = constraint("kubernetes.io/hostname", "ScheduleAnyway");
     return { topologySpreadConstraints: affinity === "soft" && topologySpread === "soft" ? [zones, nodes] : [zones] };
 }
