@@ -16,7 +16,7 @@ export interface Access {
     rotation?: string;
 }
 
-type DesiredAccess = { [Key in Exclude<keyof Access, "users">]: pulumi.Input<Access[Key]> } & {
+type DesiredAccess = { [Key in keyof Omit<Access, "users">]: pulumi.Input<Access[Key]> } & {
     users: pulumi.Output<string>[];
 };
 
