@@ -87,6 +87,28 @@ describe("a client without a login is never served", () => {
         });
     });
 
+    for (const [title, env] of Object.entries<Record<string, string>>({
+        "had it turned off": { AUTH: "off" },
+        "was adopted without it": { ADOPT: "yes" },
+    })) {
+        it(`when auth is turned on in a cluster that ${title}`, async () => {
+            await Cluster.with({ ...OPTIONS, replicas: 1 }, async (cluster) => {
+                const pod = cluster.pod(0);
+                const usual = pod.spec.env;
+                await pod.create();
+                await cluster.allReady();
+                await pod.delete();
+                pod.spec.env = { ...usual, ...env };
+                await pod.create();
+                await cluster.allReady();
+                await cluster.etcdctl(pod, ["auth", "disable"]);
+                await pod.delete();
+                pod.spec.env = usual;
+                await assertNoAnonymousWrite(cluster, () => pod.create());
+            });
+        });
+    }
+
     it("after the restore of a snapshot file whose auth was off", async () => {
         await Cluster.with({ ...OPTIONS, replicas: 1 }, async (cluster) => {
             const file = path.join(cluster.folder, "snapshot.db");

@@ -12,7 +12,10 @@ const ADMIN = { name: "app", admin: true, grants: [] };
 const APPLIED: Access = { auth: true, users: ["app-1"], clients: [ADMIN] };
 
 const lossesOf = (changes: Partial<Desired>, applied: Partial<Access> = {}): Promise<string[]> =>
-    listLosses({ ...APPLIED, ...applied }, { ...APPLIED, users: [pulumi.output("app-1")], ...changes });
+    listLosses(
+        { ...APPLIED, ...applied },
+        { ...APPLIED, rotation: undefined, users: [pulumi.output("app-1")], ...changes },
+    );
 
 describe("the preview's reasons for restarts", () => {
     it("are none for a new user, a finished rotation, or with auth off", async () => {

@@ -15,6 +15,8 @@ launch_etcd() {
         file_write_durable "$DATA_ROOT/forced" yes || return 1
     fi
     epoch_increment || return 1
+    # Auth may be off by the next start that requires it. A watch that opened before auth was on again would stay open.
+    if ! protect_is_required; then protect_mark "$DATA_DIR" || return 1; fi
     launch_reset_state
     if [ ! -e "$DATA_ROOT/identity" ] || [ ! -e "$DATA_ROOT/ordinal" ]; then disk_record_owner; fi
     if [ ! -e "$DATA_ROOT/namespace" ]; then file_write "$DATA_ROOT/namespace" "$POD_NAMESPACE"; fi

@@ -1,7 +1,8 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# Keeps clients away from data whose auth may be off: that of a new cluster, a restore or a kept volume. While the data directory has
-# the file `unprotected`, etcd listens for clients only on the loopback address. auth_protect then turns auth on, and restarts etcd.
+# Keeps clients away from data whose auth may be off: that of a new cluster, a restore, a kept volume, or a member that did not require
+# auth. While the data directory has the file `unprotected`, etcd listens for clients only on the loopback address. auth_protect then
+# turns auth on, and restarts etcd.
 #
 # Other starts need no such step. etcd serves only after it has applied its cluster's log, and with it the entry that turned auth on.
 
