@@ -41,7 +41,7 @@
 - id: member/reconcile/reconcile.sh:reconcile_poll:8:true
   line: cluster_state_read_with_statefulset || round_poll_soon
   why: only changes the status of reconcile_poll, which reconcile_round ignores; that runs as a condition, so without errexit
-- id: rollout/clients.sh:clients_reconcile_if_changed:6:true
+- id: rollout/clients.sh:clients_reconcile_if_changed:7:true
   line: clients_reconcile && event_emit Normal Progress 'the client users are up to date'
   why: event_emit never fails; it only logs an event that it cannot write
 - id: rollout/clients.sh:clients_find_voter:3:true
