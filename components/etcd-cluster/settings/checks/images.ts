@@ -1,4 +1,10 @@
-import { isSafeVersion, isSupportedVersion, SUPPORTED_VERSIONS, versionOfImage } from "../formats/versions";
+import {
+    isSafeVersion,
+    isSupportedVersion,
+    nextSafeVersion,
+    SUPPORTED_VERSIONS,
+    versionOfImage,
+} from "../formats/versions";
 import type { EtcdClusterArgs } from "../types";
 import { conflict, warning, type FeatureCheck } from "./findings";
 
@@ -31,7 +37,7 @@ export const IMAGE_CHECKS: FeatureCheck[] = [
     // Only the desired version is checked, so that a cluster can upgrade from a vulnerable one.
     conflict(["version", "image", ...EXEMPTING], ({ version }, args) => {
         const key = args.version === undefined ? "image" : "version";
-        const fix = `That version has known vulnerabilities. Use ${SUPPORTED_VERSIONS}. See SECURITY.md, 'etcd versions with known vulnerabilities'.`;
+        const fix = `That version has known vulnerabilities. Use ${nextSafeVersion(version)}, or set allowVulnerableVersion to stay. See SECURITY.md, 'etcd versions with known vulnerabilities'.`;
         return (
             !mayBeVulnerable(args) &&
             isSupportedVersion(version) &&

@@ -49,6 +49,10 @@ export const isSupportedVersion = (version: string): boolean => meetsMinimum(MIN
 /** Whether this version has no relevant known vulnerability. */
 export const isSafeVersion = (version: string): boolean => meetsMinimum(MIN_SAFE_PATCH, version);
 
+/** The safe patch of this minor version. etcd 3.4 has none, so it gets that of 3.5. */
+export const nextSafeVersion = (version: string): string =>
+    TESTED_VERSIONS[parse(version)?.line ?? ""] ?? TESTED_VERSIONS["3.5"]!;
+
 export const supportsV2 = (version: string): boolean => ["3.4", "3.5"].includes(parse(version)?.line ?? "");
 
 /** The version that an image's tag names ("…:v3.6.16-amd64" is 3.6.16), or undefined. */
