@@ -56,7 +56,7 @@
 - id: lib/env.sh:top:2:true
   line: if [ -n "$TLS_OTHER_DIR" ] && [ -e "$TLS_OTHER_DIR/ca.crt" ]; then
   why: matters only in an image that has a file /ca.crt, which the tests' sandbox does not have
-- id: member/launch.sh:launch_etcd:9:true
+- id: member/launch.sh:launch_etcd:11:true
   line: if [ ! -e "$DATA_ROOT/namespace" ]; then file_write "$DATA_ROOT/namespace" "$POD_NAMESPACE"; fi
   why: only saves a write; fence_await_namespace stops data from another namespace before this line
 - id: member/writes.sh:alarms:3:true
