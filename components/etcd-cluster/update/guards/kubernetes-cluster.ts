@@ -23,6 +23,9 @@ const NO_CLUSTER = "none";
 const CANNOT_PIN =
     "this stack is not pinned to its Kubernetes cluster, because the program cannot read the cluster from the provider's settings. If they change, pulumi up may create a second etcd cluster elsewhere. To pin the stack, give the provider a kubeconfig and a context.";
 
+const NO_KUBECONFIG =
+    "refused, nothing was changed: etcd needs a Kubernetes cluster, but the kubeconfig selects no cluster. Check KUBECONFIG, and that kubectl config get-contexts lists the context in kubernetes:context.";
+
 /** The cluster that the component's provider selects. */
 export interface Selected {
     target?: Target;
@@ -95,8 +98,14 @@ export function pinKubernetesCluster(
         if (error !== undefined) {
             throw new Error(error);
         }
-        if (now.isExplicit && now.target === undefined) {
+        if (now.target !== undefined) {
+            return;
+        }
+        if (now.isExplicit) {
             void pulumi.log.warn(CANNOT_PIN);
+        } else if (!isUnreadable && !pulumi.runtime.isDryRun()) {
+            // The provider would fail too, but only after Pulumi has recorded the resources that need no cluster.
+            throw new Error(NO_KUBECONFIG);
         }
     });
     const id = selected.then((now) => (now ? (now.target?.id ?? NO_CLUSTER) : unknownOutput()));
