@@ -22,11 +22,11 @@ jobs:
       matrix:
         include:
           - { node: 24, command: npm test }
-          - { node: 20, command: npm run test:unit }
-          - { node: 24, command: "npm run test:all -- --file tests/scripts/,tests/archive/ --shard 1/2" }
-          - { node: 24, command: "npm run test:all -- --file tests/scripts/,tests/archive/ --shard 2/2" }
-          - { node: 24, command: npm run test:all -- --file examples/installation }
-          - { node: 24, command: npm run test:all -- --file e2e/project/ }
+          - { node: 20, command: npm test -- unit }
+          - { node: 24, command: "npm test -- all --file tests/scripts/,tests/archive/ --shard 1/2" }
+          - { node: 24, command: "npm test -- all --file tests/scripts/,tests/archive/ --shard 2/2" }
+          - { node: 24, command: npm test -- all --file examples/installation }
+          - { node: 24, command: npm test -- all --file e2e/project/ }
     steps:
       - uses: actions/checkout@v5
         with:
@@ -95,7 +95,7 @@ jobs:
       - run: npm run up
       - run: npm run shell -- etcd-cluster doctor
       - run: npm run down
-      - run: npm run test:check
+      - run: npm test -- check
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

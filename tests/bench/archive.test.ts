@@ -1,4 +1,4 @@
-// `npm run bench:archive` measures the cost of continuous backups, for docs/performance.md. It asserts no figure.
+// `npm run bench -- archive` measures the cost of continuous backups, for docs/performance.md. It asserts no figure.
 import { randomBytes } from "crypto";
 import * as fs from "fs";
 

@@ -1,4 +1,4 @@
-// `npm run bench:defragment` measures how defragmentation affects clients, for docs/performance.md. It compares the Job
+// `npm run bench -- defragment` measures how defragmentation affects clients, for docs/performance.md. It compares the Job
 // with in-place defragmentation, one member at a time, as `etcdctl defrag --cluster` does. It asserts no figure.
 import { randomBytes } from "crypto";
 

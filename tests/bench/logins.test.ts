@@ -1,4 +1,4 @@
-// `npm run bench:logins` shows how ordinary applications fare with each login mechanism. It runs the example workers
+// `npm run bench -- logins` shows how ordinary applications fare with each login mechanism. It runs the example workers
 // without their workarounds against plain etcd processes, and prints the faults of each library.
 import assert from "node:assert/strict";
 

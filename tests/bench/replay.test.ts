@@ -1,4 +1,4 @@
-// `npm run bench:replay` measures reading the continuous backups, beside version 0.2.0, for docs/performance.md. It asserts no figure.
+// `npm run bench -- replay` measures reading the continuous backups, beside version 0.2.0, for docs/performance.md. It asserts no figure.
 import assert from "node:assert/strict";
 import { randomBytes } from "crypto";
 import * as fs from "fs";

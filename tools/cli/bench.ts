@@ -1,4 +1,4 @@
-/** `npm run bench:NAME`: runs a benchmark on this machine. `--size 10,100` sets the database sizes in MB. */
+/** `npm run bench -- NAME`: runs a benchmark on this machine. `--size 10,100` sets the database sizes in MB. */
 import { sandboxUnavailable } from "../test-runner/sandbox";
 import { localClusterUnavailable } from "../dev-cluster/kubernetes";
 import { runTests } from "../test-runner";
@@ -8,9 +8,9 @@ import { resolveTools } from "../toolchain";
 import { clientPrograms } from "../toolchain/client-programs";
 
 const IN_SANDBOX = ["backup", "archive", "replay", "defragment", "logins"];
-const ON_CLUSTER = ["sizing", "restore", "dns", "commands"];
+const ON_CLUSTER = ["sizing", "performance", "restore", "dns", "commands"];
 
-export async function bench([name = "backup"]: string[], options: { size?: string; grep?: string }): Promise<number> {
+export async function bench(name: string, options: { size?: string; grep?: string }): Promise<number> {
     const onCluster = ON_CLUSTER.includes(name);
     if (!onCluster && !IN_SANDBOX.includes(name)) {
         throw new Error(`unknown benchmark ${name}. Choose one of: ${[...IN_SANDBOX, ...ON_CLUSTER].join(", ")}`);

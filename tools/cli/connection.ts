@@ -1,5 +1,5 @@
 /**
- * Chooses the stack for `npm run status`, `backup` and `shell`: the one that `--stack` names, else the one that `npm run up`
+ * Chooses the stack for `npm run status` and `shell`: the one that `--stack` names, else the one that `npm run up`
  * created on the chosen target, else the one that the user's Pulumi CLI has selected.
  */
 import * as fs from "fs";

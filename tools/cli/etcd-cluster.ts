@@ -1,4 +1,4 @@
-/** `npm run status` and `npm run backup`: run `etcd-cluster` on a stack's cluster. */
+/** `npm run status`: runs `etcd-cluster` on a stack's cluster. */
 import * as path from "path";
 
 import { CHECKOUT } from "../support/paths";

@@ -1,4 +1,4 @@
-/** `npm run test:explore`: runs random fault sequences against the scripts. */
+/** `npm test -- explore`: runs random fault sequences against the scripts. */
 import { execFileSync } from "child_process";
 import * as fs from "fs";
 import * as os from "os";
@@ -30,10 +30,6 @@ export async function explore(options: Options): Promise<number> {
     const isCommit = scripts !== undefined && !fs.existsSync(scripts);
     const directory = isCommit ? scriptsOf(scripts) : scripts;
     try {
-        // Format 1 reads recovery requests and the initial size from other places, so its results would be meaningless.
-        if (directory !== undefined && !fs.existsSync(path.join(directory, "lib"))) {
-            throw new Error(`--scripts: ${scripts} has no lib/ directory. The explorer cannot run format 1 scripts.`);
-        }
         const prepared = await exploration(environmentOf({ ...options, scripts: directory }));
         return await withLock(cacheDirectory("exploration", "lock"), "the exploration", () => runAlone(prepared));
     } finally {

@@ -58,11 +58,6 @@ function addClusterCommands(program: Command): void {
         .action((options: StackChoice & { json?: boolean }) =>
             finish(etcdCluster(options, ["status", ...(options.json ? ["--output=json"] : [])])),
         );
-    onStack("backup", "Takes a backup now.")
-        .option("--list", "list the backups instead")
-        .action((options: StackChoice & { list?: boolean }) =>
-            finish(etcdCluster(options, ["backup", options.list ? "list" : "now"])),
-        );
     onStack("shell", "Opens a shell in which pulumi, kubectl and etcd-cluster work on the stack.")
         .argument("[command...]", "run this instead")
         .passThroughOptions()
@@ -74,14 +69,18 @@ function addTestCommands(program: Command): void {
     const jobs = new Option("--jobs <n>", "how many run in parallel");
     const fresh = new Option("--fresh", "ignore the results of earlier runs");
     const list = new Option("--list", "print the selection without running it");
-    program
+    const test = program
         .command("test [tiers...]")
         .description("Runs the core tests, or the named tiers of tests/README.md.")
         .addOption(grep)
         .option("--only <id>", "one case of the fault matrix")
         .action((tiers, options) => finish(runTests(tiers, options.only ? ` ${options.only}: ` : options.grep)));
-    program
-        .command("test:all")
+    test.hook("preSubcommand", (_, suite) => {
+        if (Object.keys(test.opts()).length > 0) {
+            test.error(`error: put the options after ${suite.name()}`);
+        }
+    });
+    test.command("all")
         .description("Runs the other tests except the long suites, and resumes where the last run stopped.")
         .option("--file <a,b>", "the files whose path contains one of these")
         .option("--shard <i/n>", "one of n shards, counted from 1")
@@ -90,8 +89,7 @@ function addTestCommands(program: Command): void {
         .addOption(fresh)
         .addOption(list)
         .action((options) => finish(runAllTests(options)));
-    program
-        .command("explore")
+    test.command("explore")
         .description("Runs random fault sequences against the scripts.")
         .option("--seed <n>", "the first seed; by default, the seeds that have not passed yet")
         .option("--count <n>", "how many sequences to run")
@@ -102,8 +100,7 @@ function addTestCommands(program: Command): void {
         .option("--reverted <n|all>", "revert the fix of a known bug, which the checker must detect")
         .addOption(jobs)
         .action((options) => finish(explore(options)));
-    program
-        .command("mutations")
+    test.command("mutations")
         .description("Breaks each condition in the scripts, and expects a test to fail.")
         .option("--file <a,b>", "only these scripts")
         .option("--only <id>", "only the mutants whose ID starts with this")
@@ -112,9 +109,9 @@ function addTestCommands(program: Command): void {
         .addOption(list)
         .action((options) => finish(testMutations(options)));
     program
-        .command("bench [name...]")
+        .command("bench <name>")
         .description("Runs a benchmark.")
         .option("--size <mb,mb>", "the database sizes")
         .addOption(grep)
-        .action((names, options) => finish(bench(names, options)));
+        .action((name, options) => finish(bench(name, options)));
 }

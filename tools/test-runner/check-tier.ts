@@ -9,8 +9,8 @@ import { TestCluster } from "./test-cluster";
 import type { Prepared, Tier } from "./tier";
 
 async function prepare(work: string): Promise<Prepared> {
-    await createKindCluster(work, "For the tests that need no cluster: npm run test:unit");
-    const { context, kubeconfig, kubectl } = await openKindCluster(work, "npm run test:check");
+    await createKindCluster(work, "For the tests that need no cluster: npm test -- unit");
+    const { context, kubeconfig, kubectl } = await openKindCluster(work, "npm test -- check");
     // The check brings its own state and passphrase.
     const env = withTools({ kubectl }, await pulumiEnvironment(work, ""));
     const argv = [process.execPath, path.join(CHECKOUT, "cli/bin/etcd-cluster"), "check", "--context", context];

@@ -1,9 +1,9 @@
-/** Which tiers `npm test` and `npm run test:all` run, and in which order. */
+/** Which tiers `npm test` and `npm test -- all` run, and in which order. */
 import { check } from "./check-tier";
 import type { Lane, Plan } from "./tier";
 import * as tiers from "./tiers";
 
-/** The files of tests/scripts that `npm test` runs on every commit. `npm run test:all` runs the others. */
+/** The files of tests/scripts that `npm test` runs on every commit. `npm test -- all` runs the others. */
 const CORE_SCRIPTS: string[] = ["bootstrap", "loss", "backup-restore"];
 
 /** Where the journey cannot run, the check on kind takes its place. */
@@ -35,5 +35,5 @@ export const PLAN: Plan = {
         tiers.migration,
         tiers.project,
     ],
-    apart: [tiers.cancel, tiers.commands, tiers.performance, ...(needsKind ? [] : [check])],
+    apart: [tiers.cancel, tiers.commands, ...(needsKind ? [] : [check])],
 };

@@ -13,7 +13,7 @@ export const SANDBOX_ROOT = "/mnt";
 export function sandboxRoot(): string {
     const root = process.env.SCRIPTS_SANDBOX;
     if (!root) {
-        throw new Error("the script tests need their sandbox: run `npm run test:scripts`");
+        throw new Error("the script tests need their sandbox: run `npm test -- scripts`");
     }
     return root;
 }

@@ -44,7 +44,7 @@ export interface Plan {
     gate: Lane[];
     /** `npm test`, second part: lanes that run side by side if the gate has passed. */
     rest: Lane[];
-    /** `npm run test:all`, which leaves out the files that `npm test` runs. */
+    /** `npm test -- all`, which leaves out the files that `npm test` runs. */
     extended?: Tier[];
     /** Run only by name. */
     apart?: Tier[];

@@ -219,7 +219,6 @@ const DIRECTORIES: Record<string, string> = {
     faults: "chaos/faults",
     cancel: "chaos/cancel",
     commands: "chaos/commands",
-    performance: "bench/performance",
 };
 
 /** A tier that runs on a local cluster of its own. */
@@ -308,21 +307,14 @@ export const commands = onCluster("commands", { nodes: 1, tools: MIGRATION, time
 /** `pulumi up`, killed at many moments. */
 export const cancel = onCluster("cancel", { nodes: 1 });
 
-/** The program compared with a plain StatefulSet. It needs an otherwise idle machine. */
-export const performance = onCluster("performance", {
-    nodes: 3,
-    tools: ["benchmark"],
-    timeoutSeconds: 0,
-});
-
-/** A benchmark of tests/bench/cluster. */
+/** A benchmark on three nodes. */
 export function clusterBenchmark(name: string, env: NodeJS.ProcessEnv): Tier {
     const extras = async (_: Request, work: string): Promise<Extras> => ({
         env: name === "commands" ? { ...env, TEST_INITIALIZED: await initializedProject(work) } : env,
     });
     return {
         ...onCluster("bench", { nodes: 3, tools: ["benchmark"], extras, timeoutSeconds: 0 }),
-        files: () => [testFile(`bench/cluster/${name}`)],
+        files: () => [testFile(name === "performance" ? "bench/performance/performance" : `bench/cluster/${name}`)],
     };
 }
 

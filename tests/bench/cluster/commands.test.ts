@@ -1,4 +1,4 @@
-// `npm run bench:commands` times the everyday Pulumi commands beside plain-program/, for docs/performance.md. It asserts no figure.
+// `npm run bench -- commands` times the everyday Pulumi commands beside plain-program/, for docs/performance.md. It asserts no figure.
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,4 +1,4 @@
-// `npm run bench:restore` times a backup and a restore on a real cluster, beside etcd's own tools and version 0.3.0 (`--size` is in MB).
+// `npm run bench -- restore` times a backup and a restore on a real cluster, beside etcd's own tools and version 0.3.0 (`--size` is in MB).
 // `--size full` fills the quota of the default volume. The benchmark asserts only that the data is intact. The data is
 // random, so it is not compressed.
 import assert from "node:assert/strict";

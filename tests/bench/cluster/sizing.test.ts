@@ -1,4 +1,4 @@
-// `npm run bench:sizing` checks that the quota is the first limit a default cluster hits, and measures the cost of the
+// `npm run bench -- sizing` checks that the quota is the first limit a default cluster hits, and measures the cost of the
 // derived flags, for docs/performance.md. It asserts outcomes, not times.
 import assert from "node:assert/strict";
 import * as fs from "fs";

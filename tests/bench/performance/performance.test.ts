@@ -1,4 +1,4 @@
-// `npm run bench` measures the overhead of this program and prints a table for docs/performance.md. It asserts nothing.
+// `npm run bench -- performance` measures the overhead of this program and prints a table for docs/performance.md. It asserts nothing.
 import * as fs from "fs";
 import * as path from "path";
 

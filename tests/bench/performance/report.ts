@@ -1,4 +1,4 @@
-// Collects the measurements of `npm run bench`, and formats them as a table.
+// Collects the measurements of `npm run bench -- performance`, and formats them as a table.
 import * as os from "os";
 
 import { ETCD, KUBERNETES } from "../../../tools/toolchain/pins";

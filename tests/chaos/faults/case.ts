@@ -9,7 +9,7 @@ export interface Case {
     title: string;
     /** How the fault is injected. */
     injected: string;
-    /** Whether `npm run test:all` runs the case. */
+    /** Whether `npm test -- all` runs the case. */
     core?: boolean;
     /** The cluster's settings; the default is three members. Consecutive cases with equal settings share a cluster. */
     settings?: Settings;

@@ -1,4 +1,4 @@
-// The fault matrix. `npm run test:all` runs the core cases. `npm run test:faults` runs all cases, and resumes a stopped run.
+// The fault matrix. `npm test -- all` runs the core cases. `npm test -- faults` runs all cases, and resumes a stopped run.
 import { Results, saveReport } from "../../../tools/test-runner/results/store";
 import { programOf } from "../../support/e2e/earlier-programs";
 import { MATRIX } from "./matrix";

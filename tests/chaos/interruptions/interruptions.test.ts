@@ -93,7 +93,7 @@ describe(whole ? "SIGKILL at every point" : "SIGKILL at a sample of all points",
     after(() => Promise.all(lanes.map((lane) => lane.forget())));
     after(() => {
         const left = SCENARIOS.filter((scenario) => !taken.includes(scenario)).map(({ id }) => id);
-        const rest = left.length > 0 ? `; of ${left.join(", ")} none: npm run test:interruptions runs everything` : "";
+        const rest = left.length > 0 ? `; of ${left.join(", ")} none: npm test -- interruptions runs everything` : "";
         console.log(`    ${sum.now} of ${sum.points} points of ${taken.map(({ id }) => id).join(", ")} ran${rest}`);
         if (whole) {
             summarize(discovered.values().flat().length, results.values()).forEach((line) =>

@@ -1,4 +1,4 @@
-// Planned restarts behind a DNS cache. `npm run bench:dns` measures the write gaps, and the journey covers a rolling
+// Planned restarts behind a DNS cache. `npm run bench -- dns` measures the write gaps, and the journey covers a rolling
 // change.
 import assert from "node:assert/strict";
 

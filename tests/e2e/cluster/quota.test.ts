@@ -1,4 +1,4 @@
-// Large values with default settings. `npm run bench:sizing` fills the whole quota, with several value sizes.
+// Large values with default settings. `npm run bench -- sizing` fills the whole quota, with several value sizes.
 import assert from "node:assert/strict";
 
 import { hashOfData, seed } from "../../support/e2e/data";

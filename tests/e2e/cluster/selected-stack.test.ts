@@ -1,4 +1,4 @@
-// `npm run status`, `backup` and `shell` on a stack that plain `pulumi up` created, as in the README's quick start.
+// `npm run status` and `shell` on a stack that plain `pulumi up` created, as in the README's quick start.
 import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as os from "os";
@@ -34,8 +34,11 @@ describe("the commands on a stack that pulumi up created", () => {
             assert.match(stderr, /^- using stack test: context local, server https:/m);
             assert.equal(stdout, `statefulset.apps/${stack.name}\n`);
             // The shared stack has no backups. The API server's answer shows that the command reached it.
-            await assert.rejects(run("backup"), /backups are not enabled for this cluster.*not found/);
-            await assert.rejects(run("backup", "--context", "another"), /context another leads to/);
+            await assert.rejects(
+                run("shell", "etcd-cluster backup now --stack test"),
+                /backups are not enabled for this cluster.*not found/,
+            );
+            await assert.rejects(run("status", "--context", "another"), /context another leads to/);
             assert.equal(fs.existsSync(cache), false, "the commands installed tools or created a stack");
         }));
 });

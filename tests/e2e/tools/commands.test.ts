@@ -59,7 +59,7 @@ describe("the commands", () => {
         const settings = `--plaintext 'backup.schedule=${ON_VOLUME.schedule}' --plaintext backup.volume=${ON_VOLUME.volume}`;
         const claim = `echo '${backupClaim()}' | kubectl apply -f -`;
         await npm("shell", `${claim} && pulumi config set-all --path ${settings} && pulumi up --yes`);
-        const { stdout, stderr } = await runWith({}, "backup");
+        const { stdout, stderr } = await runWith({}, "shell", "etcd-cluster backup now");
         assert.match(stdout + stderr, /proven: \/backup\/infra-etcd-cluster\//);
     });
 

@@ -38,7 +38,7 @@ const onTestCluster = () => ["--kubeconfig", testKubeconfig()];
 export function testKubeconfig(): string {
     const kubeconfig = process.env.TEST_KUBECONFIG;
     if (!kubeconfig) {
-        throw new Error("TEST_KUBECONFIG must name the kubeconfig of a cluster for tests: run `npm run test:cluster`");
+        throw new Error("TEST_KUBECONFIG must name the kubeconfig of a cluster for tests: run `npm test -- cluster`");
     }
     return kubeconfig;
 }

@@ -1,4 +1,4 @@
-// Measures write latency and write gaps during an operation, for the `npm run bench:…` commands.
+// Measures write latency and write gaps during an operation, for the benchmarks.
 import { login, put } from "../shell/client";
 import type { Cluster } from "../shell/cluster";
 import type { FakePod } from "../shell/pod";

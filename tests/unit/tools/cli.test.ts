@@ -34,7 +34,8 @@ describe("a command's output", () => {
     it("reaches a slow reader completely", async function () {
         this.timeout(120_000);
         // The list is larger than a pipe's buffer.
-        const pipeline = '"$0" --import tsx tools/cli/main.ts mutations --list | { read -r first; sleep 1; wc -l; }';
+        const pipeline =
+            '"$0" --import tsx tools/cli/main.ts test mutations --list | { read -r first; sleep 1; wc -l; }';
         const rest = execFileSync("sh", ["-c", pipeline, process.execPath], { cwd: CHECKOUT, encoding: "utf8" });
         assert.equal(Number(rest) + 1, (await allMutants()).length);
     });
@@ -44,10 +45,9 @@ describe("the command line", () => {
     /** Parses the line, and runs nothing. */
     function typed(line: string) {
         const program = createProgram();
-        program.commands.forEach((command) => command.action(() => {}));
-        [program, ...program.commands].forEach((command) =>
-            command.exitOverride().configureOutput({ writeErr: () => {} }),
-        );
+        const commands = program.commands.flatMap((command) => [command, ...command.commands]);
+        commands.forEach((command) => command.action(() => {}));
+        [program, ...commands].forEach((command) => command.exitOverride().configureOutput({ writeErr: () => {} }));
         program.parse(line.split(" "), { from: "user" });
         return program.commands.find((command) => command.name() === program.args[0])!;
     }
@@ -69,11 +69,12 @@ describe("the command line", () => {
 
     it("refuses what it would have to ignore, such as the value of an option that npm has consumed", () => {
         assert.throws(() => typed("down mine"), /too many arguments/);
-        assert.throws(() => typed("test:all 1/2"), /too many arguments/);
+        assert.throws(() => typed("test all 1/2"), /too many arguments/);
+        assert.throws(() => typed("test --grep tls all"), /put the options after all/);
         assert.throws(() => typed("down --stack prod"), /unknown option/);
         assert.throws(() => typed("test --shard 1/2"), /unknown option/);
         assert.throws(() => typed("down --kind --context mine"), /cannot be used with/);
-        assert.throws(() => typed("backup --stack="), /--stack needs a name/);
+        assert.throws(() => typed("status --stack="), /--stack needs a name/);
     });
 });
 

@@ -1,4 +1,4 @@
-// The life of the kind cluster, with stubs for kind, kubectl and the engines. `npm run test:check` runs the real ones.
+// The life of the kind cluster, with stubs for kind, kubectl and the engines. `npm test -- check` runs the real ones.
 import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as os from "os";

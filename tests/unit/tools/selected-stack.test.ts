@@ -1,4 +1,4 @@
-// `npm run status`, `backup` and `shell` on a stack that `pulumi up` created. pulumi and kubectl are fakes that log their calls.
+// `npm run status` and `shell` on a stack that `pulumi up` created. pulumi and kubectl are fakes that log their calls.
 import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as os from "os";
@@ -180,17 +180,17 @@ describe("a stack that pulumi up created", () => {
             const status = await run("status");
             assert.match(status.stderr, /^- using stack live: context prod, server https:\/\/prod.invalid\n/);
             assert.match(calls(), /-n infra get \S*statefulsets,\S+ --selector=k8s-app=db /);
-            assert.equal((await run("backup")).status, 0);
+            assert.equal((await run("shell", "etcd-cluster -n infra --name db backup now")).status, 0);
             assert.match(calls(), /-n infra create job db-backup-\w+ --from=cronjob\/db-backup/);
             assert.deepEqual(calls().match(/^kubectl (?!.*"current-context":"prod").*/gm), null);
             assert.equal(fs.existsSync(at("cache")), false);
         });
 
-        it("backup --list works before the stack has outputs, and takes no backup", async () => {
+        it("backup list works before the stack has outputs, and takes no backup", async () => {
             const name = "20261127T030000Z-7-0b2c0000-0000-4000-8000-000000000000";
             write("state", state({ context: "prod" }, {}));
             write("log", `backup db/c1/${name} {\n`);
-            const { status, stdout, stderr } = await run("backup", "--list");
+            const { status, stdout, stderr } = await run("shell", "etcd-cluster -n infra --name db backup list");
             assert.equal(status, 0, stderr);
             assert.match(stdout, new RegExp(`^Cluster db, .*\nTIME .*\n2026-11-27T03:00:00Z .* backup:${name}\n$`));
             assert.match(stderr, /^warning: the manifest of \S+ cannot be read, or is not a JSON object/m);

@@ -1,4 +1,4 @@
-// `npm run test:all` on a made-up checkout, with real mocha processes and tiers that only log their sessions.
+// `npm test -- all` on a made-up checkout, with real mocha processes and tiers that only log their sessions.
 import assert from "node:assert/strict";
 import { spawn } from "child_process";
 import * as fs from "fs";
@@ -39,7 +39,7 @@ interface Running {
     stop(): void;
 }
 
-describe("test:all", function () {
+describe("npm test -- all", function () {
     this.timeout(120_000);
     let root: string;
     const cache = process.env.PULUMI_ETCD_CACHE;

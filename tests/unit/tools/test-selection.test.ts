@@ -1,4 +1,4 @@
-// Which files `npm test` and `npm run test:all` run, and how shards and lanes divide them.
+// Which files `npm test` and `npm test -- all` run, and how shards and lanes divide them.
 import assert from "node:assert/strict";
 import * as path from "path";
 
@@ -20,7 +20,7 @@ const selected = (flags: Flags): string[] => relative(batchesOf(flags).flatMap((
 const ofNpmTest = (): string[] => relative([...PLAN.gate, ...PLAN.rest].flat().flatMap((tier) => tier.files?.() ?? []));
 
 describe("the selection of test files", () => {
-    it("runs every file except the benchmarks and two long suites exactly once, in npm test or in test:all", () => {
+    it("runs every file except the benchmarks and two long suites exactly once, in npm test or in npm test -- all", () => {
         const all = relative(testsOf("."));
         const run = [...ofNpmTest().filter((file) => all.includes(file)), ...selected({})];
         assert.deepEqual(

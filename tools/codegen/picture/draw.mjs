@@ -1,7 +1,7 @@
 /**
  * Draws the dashboard's panels from data that a real Prometheus scraped:
  *
- *     MONITORING_CURVES=/tmp/curves.json npm run test:drills -- --grep monitoring
+ *     MONITORING_CURVES=/tmp/curves.json npm test -- drills --grep monitoring
  *     npm ci --prefix tools/codegen/picture && node tools/codegen/picture/draw.mjs /tmp/curves.json docs/monitoring.svg
  */
 import * as echarts from "echarts";

@@ -1,4 +1,4 @@
-/** Which files `npm run test:all` runs, how they are grouped into processes, and in which order lanes take them. */
+/** Which files `npm test -- all` runs, how they are grouped into processes, and in which order lanes take them. */
 import * as fs from "fs";
 import * as path from "path";
 
@@ -39,7 +39,7 @@ function selectFiles({ gate, rest, extended = [] }: Plan, root: string, substrin
     const matches = (file: string, substring: string): boolean => path.relative(root, file).includes(substring);
     const unmatched = substrings.filter((each) => !all.some(({ files }) => files.some((file) => matches(file, each))));
     if (unmatched.length > 0) {
-        throw new Error(`--file: no test file of npm test or test:all has "${unmatched.join('" or "')}" in its path`);
+        throw new Error(`--file: no test file has "${unmatched.join('" or "')}" in its path`);
     }
     return all.map(({ tier, files }) => ({
         tier,

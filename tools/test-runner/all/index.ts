@@ -1,4 +1,4 @@
-/** `npm run test:all`: the test files that are neither in `npm test` nor long suites. The run can be resumed and sharded. */
+/** `npm test -- all`: the test files that are neither in `npm test` nor long suites. The run can be resumed and sharded. */
 import * as crypto from "crypto";
 import * as path from "path";
 

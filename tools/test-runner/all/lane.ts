@@ -1,4 +1,4 @@
-/** One lane of `npm run test:all`: it takes batches from the common queue until the queue is empty. */
+/** One lane of `npm test -- all`: it takes batches from the common queue until the queue is empty. */
 import * as path from "path";
 
 import { say } from "../../support/progress";

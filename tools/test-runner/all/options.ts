@@ -1,4 +1,4 @@
-/** The options of `npm run test:all`. */
+/** The options of `npm test -- all`. */
 import * as os from "os";
 
 /** A cluster test keeps about one core busy. With more lanes than cores, polling takes the CPU and the run gets slower. */

@@ -1,4 +1,4 @@
-/** The output of `npm run test:all`: a line per file, each failure at once, and the totals. */
+/** The output of `npm test -- all`: a line per file, each failure at once, and the totals. */
 import * as path from "path";
 
 import { duration, say } from "../../support/progress";

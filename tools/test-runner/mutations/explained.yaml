@@ -1,4 +1,4 @@
-# Mutants that no test can notice. id and line as `npm run test:mutations -- --list` prints them.
+# Mutants that no test can notice. id and line as `npm test -- mutations --list` prints them.
 - id: defrag/databases.sh:databases_next_candidate:1:false
   line: if [ ! -s "$SCRATCH_DIR/candidates" ]; then return 1; fi
   why: the `read` after it fails with 1 on an empty file as well, and nothing reads what it empties once there is no candidate

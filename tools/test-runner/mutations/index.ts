@@ -1,5 +1,5 @@
 /**
- * `npm run test:mutations`: mutates each guard of the scripts in turn, and checks that a test of the functions tier
+ * `npm test -- mutations`: mutates each guard of the scripts in turn, and checks that a test of the functions tier
  * fails.
  */
 import { inParallel } from "../../support/parallel";

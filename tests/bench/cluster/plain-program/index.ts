@@ -1,4 +1,4 @@
-// The baseline of `npm run bench:commands`: the same etcd with TLS as a plain StatefulSet, without scripts, auth or guards.
+// The baseline of `npm run bench -- commands`: the same etcd with TLS as a plain StatefulSet, without scripts, auth or guards.
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";

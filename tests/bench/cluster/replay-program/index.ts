@@ -1,4 +1,4 @@
-// The floor for a preview in `npm run bench:commands`. It registers the resources of an exported stack again, with their recorded
+// The floor for a preview in `npm run bench -- commands`. It registers the resources of an exported stack again, with their recorded
 // inputs and dependencies. It computes and checks nothing, so its time is what Pulumi needs for that state.
 import * as pulumi from "@pulumi/pulumi";
 import * as fs from "fs";
