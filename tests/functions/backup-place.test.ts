@@ -168,11 +168,10 @@ describe("the restore Job", () => {
         assert.match(verdict!, /No space left on device\. Raise storageSize, or restore onto an empty volume/);
     });
 
-    it("sends nothing to a member that lacks the space, or has another etcd or older scripts", () => {
+    it("sends nothing to a member that lacks the space, or has another etcd", () => {
         for (const [code, why] of [
             ["described='-1 3.6'", /lacks 1 MB for the backup/],
             ["described='9 3.5'", /runs etcd 3.5, and this Job etcd 3.6. An update has not finished/],
-            [`target_exec() { KUBE_ERROR="sh: can't open '$3'"; return 1; }`, /older scripts.*Run pulumi up/],
         ] as const) {
             const { out, verdict } = runPlace(`${code}; place`);
             assert.doesNotMatch(out, /unpack/);

@@ -120,6 +120,12 @@ describe("copying a backup to a member", () => {
         assert.deepEqual([placedFile(shell), shell.file("data/incoming-second/member/snap/db")], [undefined, "the"]);
     });
 
+    it("leaves the copy that an overlapping pod has delivered as it is", () => {
+        const shell = new Shell(["member/receive"]).has(PLACED).has("data/incoming-second/member/snap/db");
+        assert.equal(shell.run("main accept backup-nonce.db second").status, 1);
+        assert.equal(shell.file("data/backup-nonce.db/incoming-second/member/snap/db"), undefined);
+    });
+
     it("deletes an earlier restore's directory, never a user's file, and quarantined data only if space is short", () => {
         const FILES = ["backup-earlier.db/db", "backup-20270101.db", "set-aside/db", "default.etcd/member/wal/0.wal"];
         const left = (needed: number, files = FILES) => {

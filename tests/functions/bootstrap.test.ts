@@ -161,12 +161,7 @@ describe("the bootstrap", () => {
         );
         assert.doesNotMatch(claims(existing, "member-3 empty a"), /datadir-set-3/);
         assert.equal(claims('kube() { case " $* " in *"datadir-set-2 "*) echo x/y ;; esac; }'), "", "it has a pod");
-        assert.equal(
-            claims("kube() { KUBE_ERROR='Error (Forbidden): no'; return 1; }"),
-            "",
-            "the Role of an older version",
-        );
-        assert.match(claims("kube() { KUBE_ERROR=slow; return 1; }"), /cannot read the PVCs of higher ordinals: slow/);
+        assert.match(claims("kube() { KUBE_ERROR='(Forbidden)'; return 1; }"), /cannot read the PVCs .*: \(Forbidden/);
         const waits = step(pod(...empty), "report_unreported_pvcs() { echo 'a claim; '; }");
         assert.equal(waits.out, "waits");
         assert.match(waits.said, /WAITING to bootstrap a cluster of 3: a claim\. /);

@@ -59,13 +59,12 @@ describe("a request", () => {
         assert.equal(shell.file("state/statefulset-uid"), "first");
     });
 
-    it("for the cluster state tolerates a missing or forbidden request ConfigMap", () => {
+    it("for the cluster state tolerates a missing request ConfigMap", () => {
         const reads = (answer: string, error = "") => {
             const { out } = new Shell(START).run(
                 `${REAL_READ}
                 kube() {
-                    printf '%s' '${error}' >"$SCRATCH_DIR/kube-error.$$"
-                    KUBE_ERROR=$(tail -n 1 "$SCRATCH_DIR/kube-error.$$")
+                    KUBE_ERROR='${error}'
                     printf '${answer}'
                     [ -z "$KUBE_ERROR" ]
                 }
@@ -73,16 +72,11 @@ describe("a request", () => {
             );
             return out.join();
         };
-        const forbidden = (name: string) => `Error from server (Forbidden): configmaps "${name}" is forbidden`;
+        const forbidden = 'Error from server (Forbidden): configmaps "request" is forbidden';
         const state = "version 7\\nformed id\\n";
         assert.equal(reads(`${state}recover-from 1 a\\n`), "id,1 a");
         assert.equal(reads(state), "id");
-        assert.equal(reads(state, forbidden("request")), "id", "an upgrade of the program is being reverted");
-        assert.equal(reads(state, "Unable to connect"), "Unable to connect");
-        assert.equal(reads(state, forbidden("marker")), forbidden("marker"));
-        const both = `${forbidden("marker")}\n${forbidden("request")}`;
-        assert.equal(reads("", both), forbidden("marker"), "Forbidden is not reported as NotFound");
-        assert.match(reads("", forbidden("request")), /\(NotFound\): configmaps "marker" not found/);
+        assert.equal(reads(state, forbidden), forbidden, "an unreadable request is not a withdrawn one");
         assert.match(reads("recover-from 1 a\\n"), /\(NotFound\): configmaps "marker" not found/);
         assert.match(reads(""), /NotFound/);
     });

@@ -26,10 +26,9 @@ describe("pods of an older revision", () => {
         assert.equal(outdated(env(), RELOADED), "");
     });
 
-    it("are outdated if the template differs, is gone, or may not be read", () => {
+    it("are outdated if the template differs or is gone", () => {
         assert.equal(outdated(env(), RELOADED.replace("STAKATER", "OTHER")), "0");
         assert.equal(outdated("", ""), "0");
-        assert.equal(outdated("ERROR: (Forbidden)", "ERROR: (Forbidden)"), "0");
     });
 
     it("cost one read of each template, however often they are compared", () => {
@@ -39,7 +38,8 @@ describe("pods of an older revision", () => {
         assert.deepEqual(out, ["reads old"]);
     });
 
-    it("are not judged while the API server does not answer", () => {
+    it("are not judged while a template cannot be read", () => {
+        assert.equal(outdated("ERROR: (Forbidden)", env()), "unknown");
         assert.equal(outdated("ERROR: timeout", env()), "unknown");
         assert.equal(outdated(env(), "ERROR: timeout"), "unknown");
     });

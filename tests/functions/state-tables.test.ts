@@ -172,12 +172,6 @@ describe("the names that outlive a release", () => {
         );
     });
 
-    it("include the status prefixes that the Jobs and the command of version 0.2.0 parse", () => {
-        for (const prefix of ["WAITING", "HELD", "REFUSED", "RECOVERY", "CRASHED", "WAITING to join: no voter"]) {
-            assert.ok(new RegExp(`["']${prefix}\\b`).test(codeIn(/^member\//)), `no member prints ${prefix}`);
-        }
-    });
-
     it("include the event reasons", () => {
         assertPinned(
             captures(ALL_CODE, /\bevent_emit\w* (?:Normal|Warning) (\w+)/g),

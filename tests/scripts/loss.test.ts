@@ -103,9 +103,6 @@ describe("a lost disk", () => {
             const lost = cluster.pod(2);
             await lost.vanish();
             lost.wipeData();
-            // Permission to read the request ConfigMap is not needed either. A downgrade to an older program version
-            // revokes it.
-            await cluster.mayNotReadRequests();
             await lost.create();
             await cluster.allReady();
             await cluster.settledAt(3);

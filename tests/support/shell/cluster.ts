@@ -302,16 +302,6 @@ export class Cluster {
         return this.kubectl("annotate", "--overwrite", "configmap", recoveryRequest, `${key}=${value}`);
     }
 
-    /** Revokes the members' permission to read the request ConfigMap. */
-    async mayNotReadRequests(): Promise<void> {
-        const { role, recoveryRequest } = namesOf(this.set);
-        const { rules } = JSON.parse(await this.kubectl("get", "role", role, "-o", "json")) as {
-            rules: { resourceNames: string[] }[];
-        };
-        const patch = JSON.stringify({ rules: rules.filter((rule) => !rule.resourceNames.includes(recoveryRequest)) });
-        await this.kubectl("patch", "role", role, "--type=merge", "-p", patch);
-    }
-
     /** The request that a pod has announced in the cluster-state ConfigMap. */
     async announced(): Promise<string | undefined> {
         const { metadata } = JSON.parse(

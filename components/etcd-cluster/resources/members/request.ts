@@ -1,6 +1,6 @@
 /**
  * The request ConfigMap, which Pulumi writes and the pods only read. It holds the bootstrap size and permit, the
- * etcd minor version, and any request to recover or to accept rolled-back or kept volumes. The pods treat a missing or forbidden
+ * etcd minor version, and any request to recover or to accept rolled-back or kept volumes. The pods treat a missing
  * ConfigMap as no request. The values are annotations, because the provider replaces a ConfigMap whose data changes.
  */
 import type * as k8s from "@pulumi/kubernetes";

@@ -43,7 +43,6 @@ FAILURE_RECORDER=true                     # a failed restore must not raise a ba
 env_use_state_dir "$STATE_DIR/place"      # the containers have separate PID namespaces, so $$ is not unique
 
 UNTOUCHED='Nothing was changed'
-UNFINISHED='An update has not finished. Run pulumi up, and then restore again. If you have set recoverFrom and recoverSnapshot, unset them first'
 ROLLBACK_BEGUN='The rollback has begun, and the safety backup has the previous data'
 
 # main: places the backup and waits until the member has used it.
@@ -254,10 +253,7 @@ place() {
         unset KUBECTL_REMOTE_COMMAND_WEBSOCKETS
     done
     why=$KUBE_ERROR
-    case $why in
-        *'No space left'*) why="$why. $NO_SPACE_HINT" ;;
-        *"can't open"*receive.sh*) why="it runs older scripts than this Job. $UNFINISHED" ;;
-    esac
+    if text_contains 'No space left' "$why"; then why="$why. $NO_SPACE_HINT"; fi
     target_discard
     give_up place "cannot copy the backup to the volume of $TARGET: $why"
 }
@@ -267,7 +263,7 @@ check_target() {
     local missing
     target_describe || return 1
     if [ "$TARGET_MINOR" != "$(facts_get minor)" ]; then
-        give_up place "$TARGET runs etcd $TARGET_MINOR, and this Job etcd $(facts_get minor). $UNFINISHED"
+        give_up place "$TARGET runs etcd $TARGET_MINOR, and this Job etcd $(facts_get minor). An update has not finished. Run pulumi up, and then restore again. If you have set recoverFrom and recoverSnapshot, unset them first"
     fi
     missing=$(($(target_needed_kb) - ROOM_KB))
     if [ "$missing" -gt 0 ]; then give_up place "the volume of $TARGET lacks $((missing / 1024 + 1)) MB for the backup. $NO_SPACE_HINT"; fi

@@ -2,7 +2,7 @@
 # shellcheck disable=SC2034 # other modules read these globals
 # Kubernetes events that report a Job's progress. `kubectl describe job` shows all of them, and Pulumi's Kubernetes provider shows
 # the Warnings during `pulumi up`. There is one event per reason, updated in place. The pod template sets JOB_NAME and JOB_UID. A
-# failed write never fails the Job: a Role from an older version of this program may not allow events.
+# failed write never fails the Job, because a quota or a policy may refuse events.
 #
 # Sets: KUBE_ERROR
 

@@ -47,7 +47,7 @@ pods_merge_equal_revisions() {
 }
 
 # pods_read_template REVISION: caches that revision's pod template, without the annotations and variables that kubectl rollout and
-# Reloader add. The file is empty if the revision is gone, or if the Role of an earlier version forbids reading it.
+# Reloader add. The file is empty if the revision is gone.
 pods_read_template() {
     local template revision="$1"
     if [ -e "$STATE_DIR/template-$revision" ]; then return 0; fi
@@ -57,12 +57,7 @@ pods_read_template() {
         template=$template'{{if not (eq $k "kubectl.kubernetes.io/restartedAt" "reloader.stakater.com/last-reloaded-from" "etcd-cluster/stamped-generation")}}'
         template=$template'{{printf "%q%q" $k $v}}{{end}}{{end}}{{end}}'
     }
-    if ! kube get controllerrevision "$revision" --ignore-not-found -o "go-template=$template" >"$SCRATCH_DIR/answer"; then
-        case $KUBE_ERROR in
-            *'(Forbidden)'*) ;;
-            *) return 1 ;;
-        esac
-    fi
+    kube get controllerrevision "$revision" --ignore-not-found -o "go-template=$template" >"$SCRATCH_DIR/answer" || return 1
     sed 's/, map[^{]*{}{"name":"STAKATER_[^}]*}//g' "$SCRATCH_DIR/answer" >"$STATE_DIR/template-$revision"
 }
 

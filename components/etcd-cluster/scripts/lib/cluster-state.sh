@@ -34,11 +34,10 @@ cluster_state_await() {
 }
 
 # cluster_state_read [OBJECT]: fetches the ConfigMaps for cluster_state_get, and the StatefulSet if OBJECT names it. Sets KUBE_ERROR and
-# fails if the cluster state is unreadable. A missing or forbidden request ConfigMap counts as no request: that happens while an upgrade
-# of this program is reverted. Pods can write anything to the cluster state and must not be able to forge a request, so data keys that
-# shadow a derived key (see ../README.md) are dropped, and values are quoted onto one line.
+# fails if they are unreadable. A missing request ConfigMap counts as no request. Pods can write anything to the cluster state and must
+# not be able to forge a request, so data keys that shadow a derived key (see ../README.md) are dropped, and values are quoted onto one line.
 cluster_state_read() {
-    local template code=0
+    local template
     # shellcheck disable=SC2016 # the $ signs belong to the template
     {
         template='{{$request := ""}}{{$at := ""}}{{range .items}}{{if eq .kind "StatefulSet"}}statefulset {{.metadata.uid}} {{.spec.replicas}} {{.metadata.generation}}'
@@ -55,17 +54,9 @@ cluster_state_read() {
         template=$template'{{else if eq $k "'$RECOVER_FROM'"}}{{$request = $v}}{{else if eq $k "etcd-cluster/accept-volumes" "etcd-cluster/size-at-formation" "etcd-cluster/etcd-minor" "etcd-cluster/bootstrap-in" "etcd-cluster/kept-volumes"}}'
         template=$template'{{slice $k 13}} {{printf "%q\n" $v}}{{end}}{{end}}{{end}}{{end}}{{with $request}}recover-from {{printf "%q\n" .}}{{end}}'
     }
-    kube get "configmap/$CLUSTER_STATE_NAME" "configmap/$REQUEST_NAME" "configmap/$COMMAND_NAME" "$@" --ignore-not-found -o "go-template=$template" >"$STATE_DIR/cluster-state.$$" || code=$?
-    if [ "$code" != 0 ]; then
-        case $KUBE_ERROR in
-            *'(Forbidden)'*"\"$REQUEST_NAME"*) ;;
-            *) return 1 ;;
-        esac
-    fi
+    kube get "configmap/$CLUSTER_STATE_NAME" "configmap/$REQUEST_NAME" "configmap/$COMMAND_NAME" "$@" --ignore-not-found -o "go-template=$template" >"$STATE_DIR/cluster-state.$$" || return 1
     if [ -z "$(cluster_state_get version)" ]; then
-        # Without any permissions kubectl reports both objects, and the request comes last.
-        KUBE_ERROR=$(grep -m 1 -F "\"$CLUSTER_STATE_NAME\"" "$SCRATCH_DIR/kube-error.$$" | cut -c 1-300)
-        KUBE_ERROR=${KUBE_ERROR:-"Error from server (NotFound): configmaps \"$CLUSTER_STATE_NAME\" not found"}
+        KUBE_ERROR="Error from server (NotFound): configmaps \"$CLUSTER_STATE_NAME\" not found"
         return 1
     fi
 }
@@ -113,7 +104,7 @@ cluster_state_is_initialized() {
     [ -n "$(cluster_state_get formed)" ] || text_is_number "$(cluster_state_get initialClusterSize)"
 }
 
-# cluster_state_may_bootstrap: whether Pulumi permits a bootstrap in this ConfigMap. An earlier version of the program sets no permit.
+# cluster_state_may_bootstrap: whether Pulumi permits a bootstrap in this ConfigMap. Rendered YAML has no permit, because it has no UID.
 cluster_state_may_bootstrap() {
     [ -z "$(cluster_state_get bootstrap-in)" ] || cluster_state_get bootstrap-in | grep -Fq -e "$(cluster_state_get uid)"
 }

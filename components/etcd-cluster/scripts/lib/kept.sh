@@ -35,7 +35,7 @@ kept_is_chosen() {
 
 # kept_obstacle foreign|data: prints why the chosen volumes must not start, or nothing. Fails if the PVCs cannot be read.
 #
-#   missing=ORDINAL   that volume has not reported, and may have the newest data
+#   missing=ORDINAL   that volume has not reported its generation, and may have the newest data
 #   confirm=LIST      the volumes have different recovery generations, and these have the latest recovery by the nodes' clocks
 #
 # The scratch file `generations` gets "PART GENERATION TIME" for each chosen volume that has reported a generation.
@@ -47,8 +47,8 @@ kept_obstacle() {
         report=$(cluster_state_get "member-$i")
         case $report in
             *' '*' '*' '*) echo "$part ${report#* * }" ;;
-            # A pod of version 0.4.0 or earlier reports no generation.
-            '' | 'foreign '*) missing=$i ;;
+            'data '* | 'empty '* | 'started '*) ;;
+            *) missing=$i ;;
         esac
     done >"$SCRATCH_DIR/generations.$$"
     if [ -n "$missing" ]; then

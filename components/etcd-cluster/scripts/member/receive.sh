@@ -50,10 +50,10 @@ unpack() {
     wait "$flushing"
 }
 
-# accept PATH DIRECTORY: renames the complete copy to PATH, where restore.sh finds it. The Job of an earlier version may have left a
-# snapshot file at PATH.
+# accept PATH DIRECTORY: renames the complete copy to PATH, where restore.sh finds it. Fails if an overlapping pod has delivered its
+# copy, because mv would put this one inside it.
 accept() {
-    rm -f "$1"
+    [ ! -d "$1" ]
     mv "$2" "$1"
     file_flush "$DATA_ROOT"
 }

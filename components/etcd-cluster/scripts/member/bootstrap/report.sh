@@ -56,7 +56,7 @@ report_started() {
 }
 
 # report_unreported_pvcs: prints the PVCs of higher ordinals that have no pod and no report, because they may hold a quorum of
-# this cluster. Without permission to read PVCs, as under an older version of this program, it prints nothing.
+# this cluster.
 report_unreported_pvcs() {
     local i names=''
     for i in $(seq "$(cluster_state_max_members)" $((MAX_REPLICAS - 1))); do
@@ -66,7 +66,7 @@ report_unreported_pvcs() {
     # shellcheck disable=SC2086 # one word per PVC
     if kube get persistentvolumeclaims $names --ignore-not-found -o name >"$SCRATCH_DIR/claims.$$"; then
         awk -F / '{ printf "PersistentVolumeClaim %s has no pod and may hold data: scale up to include it, or delete it; ", $2 }' "$SCRATCH_DIR/claims.$$"
-    elif ! text_contains '(Forbidden)' "$KUBE_ERROR"; then
+    else
         printf 'cannot read the PVCs of higher ordinals: %s; ' "$KUBE_ERROR"
     fi
 }
