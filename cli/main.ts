@@ -2,8 +2,8 @@
 import { CommanderError } from "commander";
 
 import { createProgram } from "./program";
-import { EXIT, chooseExitCode } from "./support/errors";
-import { log } from "./support/output";
+import { EXIT, chooseExitCode } from "./terminal/errors";
+import { log } from "./terminal/output";
 
 process.stdout.on("error", ({ code, message }: NodeJS.ErrnoException) => {
     // A reader such as `head` may close the pipe early.

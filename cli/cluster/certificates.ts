@@ -9,7 +9,7 @@ import {
     renewalGraceMs,
     type PublishedSettings,
 } from "../../components/etcd-cluster/for-cli";
-import { printable } from "../support/output";
+import { printable } from "../terminal/output";
 import { findObject, type View } from "./view";
 
 export interface Expiry {

@@ -2,7 +2,7 @@
 import type { KubernetesObject, V1Pod } from "@kubernetes/client-node";
 
 import { CONTAINER, namesOf, type Names } from "../../components/etcd-cluster/for-cli";
-import { quoted } from "../support/output";
+import { quoted } from "../terminal/output";
 import { guarded, succeeding, type Kubectl, type Outcome, type RunOptions } from "./kubectl";
 
 export interface Selection {

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "timers/promises";
 
 import { CLIENT_PORT } from "../../components/etcd-cluster/for-cli";
 import { interruptIfOrphaned } from "../support/orphans";
-import { log } from "../support/output";
+import { log } from "../terminal/output";
 import type { Cluster } from "./cluster";
 import { waitForExit } from "./kubectl";
 

@@ -11,8 +11,8 @@ import * as os from "os";
 import type { V1ConfigMap } from "@kubernetes/client-node";
 
 import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
-import { Refusal } from "../support/errors";
-import { logOnce, printable } from "../support/output";
+import { Refusal } from "../terminal/errors";
+import { logOnce, printable } from "../terminal/output";
 import type { Cluster } from "./cluster";
 import { succeeding, withGuard } from "./kubectl";
 import type { View } from "./view";

@@ -1,7 +1,7 @@
 /** Why a pod is stuck or has failed, as Kubernetes reports it. */
 import type { CoreV1Event, V1Container, V1ContainerStatus, V1Pod, V1PodSpec } from "@kubernetes/client-node";
 
-import { printable } from "../support/output";
+import { printable } from "../terminal/output";
 import type { Cluster } from "./cluster";
 
 export const createdAt = ({ metadata }: Pick<V1Pod, "metadata">): number => +new Date(metadata?.creationTimestamp ?? 0);

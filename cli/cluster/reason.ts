@@ -2,7 +2,7 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { printable } from "../support/output";
+import { printable } from "../terminal/output";
 
 /** The codes that a member's scripts report. Jobs of other versions match their prefixes, so a code must never be renamed. */
 export const POD_CODES = [

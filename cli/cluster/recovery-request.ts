@@ -9,8 +9,8 @@ import { randomBytes } from "crypto";
 import type { V1ConfigMap, V1Job, V1OwnerReference, KubernetesObject } from "@kubernetes/client-node";
 
 import { labelsOf, RECOVER_FROM } from "../../components/etcd-cluster/for-cli";
+import { printable } from "../terminal/output";
 import { inheritedAnnotations } from "./annotations";
-import { printable } from "../support/output";
 import { expiresRequests } from "./versions";
 import { clusterTime, findObject, jobEndCondition, type View } from "./view";
 

@@ -1,5 +1,5 @@
 /** What the CronJob for lost members has recorded in the cluster state; see scripts/replace/replace.sh. */
-import { formatAge, printable } from "../support/output";
+import { formatAge, printable } from "../terminal/output";
 import { isHealthy, isLeaving } from "./evidence";
 import { findObject, type View } from "./view";
 

@@ -1,6 +1,6 @@
 /** Finds the cluster that a command works on, and pins its context, which another terminal may change meanwhile. */
 import { namesOf } from "../../components/etcd-cluster/for-cli";
-import { NoCluster, UsageError } from "../support/errors";
+import { NoCluster, UsageError } from "../terminal/errors";
 import { Cluster, selectionFlags, type Connection, type Selection, type StackRoute } from "./cluster";
 import { kubectlWith, succeeding, waitForExit, type Kubectl } from "./kubectl";
 

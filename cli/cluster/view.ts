@@ -3,8 +3,8 @@ import type * as k8s from "@kubernetes/client-node";
 
 import type { ArchiveStatus } from "../../archiver/protocol";
 import { CONTAINER, ordinalsOf, PVC_TEMPLATE } from "../../components/etcd-cluster/for-cli";
-import { NoCluster, UsageError } from "../support/errors";
-import { printable } from "../support/output";
+import { NoCluster, UsageError } from "../terminal/errors";
+import { printable } from "../terminal/output";
 import type { Cluster } from "./cluster";
 import { extractError } from "./kubectl";
 import { readMembership, type Membership } from "./membership";

@@ -1,7 +1,8 @@
 /** Waits for a state of the cluster, and reports what the members are doing meanwhile. */
 import { setTimeout as sleep } from "timers/promises";
 
-import { log, logOnce } from "../support/output";
+import { log, logOnce } from "../terminal/output";
+import type { Step } from "../terminal/plan";
 import type { Cluster } from "./cluster";
 import { byState, isHealthy } from "./evidence";
 import type { Code } from "./reason";
@@ -81,3 +82,9 @@ export async function deleteVolume(cluster: Cluster, member: Member): Promise<vo
         await cluster.remove("pods", pod, canStop ? undefined : 0);
     }
 }
+
+export const volumeDeletion = ({ name, claim }: Member): Step => ({
+    action: "delete-volume",
+    member: name,
+    claim: claim?.metadata?.uid,
+});

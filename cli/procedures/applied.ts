@@ -4,7 +4,7 @@ import type { V1Job, V1Secret } from "@kubernetes/client-node";
 import { PUBLISHED_SETTINGS, REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../cluster/cluster";
 import { jobEndCondition } from "../cluster/view";
-import { Refusal } from "../support/errors";
+import { Refusal } from "../terminal/errors";
 import type { Settings } from "./procedure";
 
 export async function readAppliedSettings(cluster: Cluster): Promise<Settings> {

@@ -3,8 +3,8 @@ import { isDeepStrictEqual } from "util";
 
 import type { PublishedSettings } from "../../components/etcd-cluster/for-cli";
 import type { Cluster, Selection } from "../cluster/cluster";
-import type { SafetyOptions } from "../plans/plan";
 import type { Change, Stack } from "../stack/stack";
+import type { SafetyOptions } from "../terminal/plan";
 
 /** `isRotating` means that the root password's Secret also holds the previous password. */
 export type Settings = PublishedSettings & { isRotating?: boolean };

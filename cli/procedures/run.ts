@@ -2,13 +2,13 @@
 import { createHash } from "crypto";
 
 import type { Cluster } from "../cluster/cluster";
-import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/plan";
 import { refuseArguments, refuseOtherChanges, refuseOtherDeletions, refuseOtherSize } from "../stack/refusals";
-import { afterFirstChange, EXIT, Refusal } from "../support/errors";
-import { print, log } from "../support/output";
+import type { Stack } from "../stack/stack";
+import { afterFirstChange, EXIT, Refusal } from "../terminal/errors";
+import { print, log } from "../terminal/output";
+import { carryOut, type Plan, type Result, type SafetyOptions } from "../terminal/plan";
 import { readAppliedSettings, readResumedSettings } from "./applied";
 import { diffSettings, planSteps, type Procedure, type Settings, type Step } from "./procedure";
-import type { Stack } from "../stack/stack";
 
 export const PROGRESS_KEY = "stack:procedure";
 

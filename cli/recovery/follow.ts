@@ -17,10 +17,10 @@ import {
 } from "../cluster/recovery-request";
 import { findObject, jobEndCondition, memberAt, memberNamed, readView, type Member, type View } from "../cluster/view";
 import { awaitView, deleteVolume } from "../cluster/wait";
-import { carryOut, type Plan, type Result, type Step } from "../plans/plan";
-import { planContinuation, type RecoveryOptions } from "../plans/recoveries";
-import { afterFirstChange, EXIT, Refusal } from "../support/errors";
-import { printable, log, logOnce } from "../support/output";
+import { afterFirstChange, EXIT, Refusal } from "../terminal/errors";
+import { printable, log, logOnce } from "../terminal/output";
+import { carryOut, type Plan, type Result, type Step } from "../terminal/plan";
+import { planContinuation, type RecoveryOptions } from "./plan";
 import { deleteRestoreJob, fetchRestoreProgress, startRestoreJob } from "./restore-job";
 
 /** A pod reports an obstacle that may be seconds old, and a new pod needs a moment to be scheduled. */

@@ -1,15 +1,15 @@
 /** Creates the restore Job from the templates that the program publishes. The Job owns its permissions, so they end with it. */
 import type { KubernetesObject, V1Job } from "@kubernetes/client-node";
 
-import { copyPodTemplate } from "../backup/template";
 import { inheritedAnnotations } from "../cluster/annotations";
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
 import { allContainers } from "../cluster/pods";
 import { ownedBy, REQUEST, type Request } from "../cluster/recovery-request";
 import { findObject, type View } from "../cluster/view";
-import { refuseWithoutTemplates } from "../doctor/templates";
-import { printable } from "../support/output";
+import { refuseWithoutTemplates } from "../diagnosis/templates";
+import { printable } from "../terminal/output";
+import { copyPodTemplate } from "./job-template";
 
 /** Removes a finished Job whose command was killed. */
 const TTL_SECONDS = 3600;

@@ -6,9 +6,9 @@ import type { ProviderSettings } from "../../components/etcd-cluster/for-cli";
 import { Project } from "../../stacks/project";
 import { DESCRIPTION_FILE, type ConfigLayout, type Description } from "../../stacks/records";
 import type { Selection } from "../cluster/cluster";
-import { NoCluster, Refusal, UsageError } from "../support/errors";
-import { log, quoted } from "../support/output";
 import { createPrivateFile } from "../support/private-file";
+import { NoCluster, Refusal, UsageError } from "../terminal/errors";
+import { log, quoted } from "../terminal/output";
 import { Stack } from "./stack";
 import { isDefaultProvider, type Place, type Resource, type State } from "./state";
 

@@ -1,6 +1,6 @@
 /** Adapts the Pulumi commands in a message to one stack. Some messages come from the pods, which do not know the stack. */
 import { OWN_TARGETS } from "../../components/etcd-cluster/for-cli";
-import { quoted } from "../support/output";
+import { quoted } from "../terminal/output";
 import type { Location } from "./location";
 
 const CONFIG_KEY = /\b(pulumi config (?:set|rm)(?: --(?:path|plaintext|secret))* '?)(\w+)\b(?!:)/g;

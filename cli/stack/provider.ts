@@ -10,8 +10,8 @@ import {
     type Target,
 } from "../../components/etcd-cluster/for-cli";
 import type { Selection } from "../cluster/cluster";
-import { Refusal } from "../support/errors";
-import { quoted } from "../support/output";
+import { Refusal } from "../terminal/errors";
+import { quoted } from "../terminal/output";
 import type { Location } from "./location";
 
 const describe = (target?: Target): string => (target ? `${target.server} (${target.id})` : "no cluster");

@@ -2,8 +2,8 @@
 import type { V1StatefulSet } from "@kubernetes/client-node";
 
 import type { Cluster } from "../cluster/cluster";
-import { Refusal } from "../support/errors";
-import { quoted } from "../support/output";
+import { Refusal } from "../terminal/errors";
+import { quoted } from "../terminal/output";
 import type { Stack } from "./stack";
 import { nameOf, targetArguments, type Resource } from "./state";
 

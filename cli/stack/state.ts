@@ -1,7 +1,7 @@
 /** Finds the etcd clusters in a stack's state, and separates their resources from the program's others. */
 import { COMPONENT_TYPE, namesOf, OWN_URNS, settingText } from "../../components/etcd-cluster/for-cli";
 import { PIN_TYPE, RESOURCE_NAME, type ConfigLayout } from "../../stacks/records";
-import { quoted } from "../support/output";
+import { quoted } from "../terminal/output";
 
 /** A resource in an exported state. A value that is still encrypted is null. */
 export interface Resource {

@@ -1,7 +1,7 @@
 /** The files that commands write for the user. None replaces an earlier file unasked. */
 import * as fs from "fs";
 
-import { Refusal } from "./errors";
+import { Refusal } from "../terminal/errors";
 
 export interface OverwriteOptions {
     overwrite?: boolean;

@@ -8,7 +8,7 @@ import { loginChanges, readLogins } from "../../archiver/etcd/logins";
 import { NUL } from "../../archiver/etcd/messages";
 import { SnapshotFile, type Change } from "../../archiver/etcd/snapshot-file";
 import { Compacted, Watch } from "../../archiver/record/watch";
-import { downloadSnapshot } from "../../cli/migration/tunnel";
+import { downloadSnapshot } from "../../cli/features/migrate/chart/tunnel";
 import { sandboxRoot } from "../../tools/test-runner/sandbox";
 import { Members, VERSIONS } from "../support/archive/members";
 

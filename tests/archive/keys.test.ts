@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import * as fs from "fs";
 
-import { readUndoFile } from "../../cli/archive/comparison";
-import { all } from "../../cli/archive/pod";
+import { readUndoFile } from "../../cli/features/restore/prefix-file";
+import { all } from "../../cli/backups/archiver";
 import { Site } from "../support/archive/archiver";
 import { VERSIONS } from "../support/archive/members";
 import { sleep } from "../support/shell/wait";

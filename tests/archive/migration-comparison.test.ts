@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 
 import type { Connection } from "../../archiver/etcd/connection";
 import type { KeyValue } from "../../archiver/etcd/messages";
-import { all } from "../../cli/archive/pod";
-import { compareKeys, deleteUnchanged, findEndedLeases, listKeys } from "../../cli/migration/differences";
-import { isFrozen, setFrozen } from "../../cli/migration/freeze";
-import { downloadSnapshot } from "../../cli/migration/tunnel";
+import { all } from "../../cli/backups/archiver";
+import { compareKeys, deleteUnchanged, findEndedLeases, listKeys } from "../../cli/features/migrate/chart/differences";
+import { isFrozen, setFrozen } from "../../cli/features/migrate/chart/freeze";
+import { downloadSnapshot } from "../../cli/features/migrate/chart/tunnel";
 import { Members, VERSIONS } from "../support/archive/members";
 import { waitFor } from "../support/shell/wait";
 

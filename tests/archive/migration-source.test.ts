@@ -4,8 +4,8 @@ import { once } from "events";
 import * as http2 from "http2";
 
 import { NUL } from "../../archiver/etcd/messages";
-import { isFrozen, setFrozen } from "../../cli/migration/freeze";
-import { trafficBetween, type Traffic } from "../../cli/migration/traffic";
+import { isFrozen, setFrozen } from "../../cli/features/migrate/chart/freeze";
+import { trafficBetween, type Traffic } from "../../cli/features/migrate/chart/traffic";
 import { must } from "../../tools/support/run";
 import { Members, VERSIONS } from "../support/archive/members";
 import { waitFor } from "../support/shell/wait";

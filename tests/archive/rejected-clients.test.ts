@@ -6,7 +6,7 @@ import * as fs from "fs";
 import * as net from "net";
 import * as path from "path";
 
-import { parseRejections, type Cause } from "../../cli/doctor/rejection-log";
+import { parseRejections, type Cause } from "../../cli/features/doctor/rejection-log";
 import { collect } from "../../tools/support/run";
 import { sandboxRoot } from "../../tools/test-runner/sandbox";
 import { find } from "../../tools/toolchain/packages";

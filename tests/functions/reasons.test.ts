@@ -5,7 +5,7 @@ import * as path from "path";
 
 import { parseReport } from "../../cli/cluster/pod-report";
 import { parseReason, POD_CODES } from "../../cli/cluster/reason";
-import { diagnose } from "../../cli/doctor/diagnose";
+import { diagnose } from "../../cli/diagnosis/diagnose";
 import { scriptNames, SCRIPTS } from "../../tools/support/scripts";
 import { Shell } from "../support/shell/functions";
 import { member, view } from "../support/unit/cli-view";

@@ -6,7 +6,7 @@ import * as fs from "fs";
 import * as path from "path";
 import { gunzipSync } from "zlib";
 
-import { parseBackups } from "../../cli/backup/table";
+import { parseBackups } from "../../cli/backups/table";
 import { Backup, Store, type Fetched } from "../support/shell/backup";
 import { Cluster, type ClusterOptions } from "../support/shell/cluster";
 import { environment, imageOf } from "../support/shell/environment";

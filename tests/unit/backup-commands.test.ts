@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 
 import type { V1Pod } from "@kubernetes/client-node";
 
-import { describeResults } from "../../cli/backup/results";
-import { describeBackupProgress, runBackup } from "../../cli/backup/run";
+import { describeResults } from "../../cli/backups/results";
+import { describeBackupProgress, runBackup } from "../../cli/features/backup/run";
 import { Cluster } from "../../cli/cluster/cluster";
 import type { Kubectl } from "../../cli/cluster/kubectl";
-import { describe as describeStatus } from "../../cli/commands/status";
+import { describe as describeStatus } from "../../cli/features/status/status";
 
 const clusterWith = (run?: Kubectl["run"]) => new Cluster("db", "infra", { run } as Kubectl);
 const at = (second: number) => new Date(Date.UTC(2026, 0, 1) + second * 1000).toISOString();

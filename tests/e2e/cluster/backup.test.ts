@@ -5,8 +5,8 @@ import * as path from "path";
 
 import type { V1Pod } from "@kubernetes/client-node";
 
-import { describeBackupProgress } from "../../../cli/backup/run";
-import { describeResults } from "../../../cli/backup/results";
+import { describeBackupProgress } from "../../../cli/features/backup/run";
+import { describeResults } from "../../../cli/backups/results";
 import { createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";
 import { seed } from "../../support/e2e/data";
 import { volumeOfClaim } from "../../support/e2e/disks";

@@ -1,7 +1,7 @@
 // What `etcd-cluster doctor` says about a healthy cluster whose alerts are ignored, or whose clients are rejected.
 import assert from "node:assert/strict";
 
-import type { Note } from "../../../cli/doctor/rejected-clients";
+import type { Note } from "../../../cli/features/doctor/rejected-clients";
 import { cli, cliOk } from "../../support/e2e/cli";
 import { define, PROMETHEUS_TYPES, undefine } from "../../support/e2e/definitions";
 import { kubectlWith } from "../../support/e2e/kubectl";

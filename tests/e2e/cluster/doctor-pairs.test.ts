@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "crypto";
 import * as fs from "fs";
 
-import type { Finding } from "../../../cli/doctor/finding";
+import type { Finding } from "../../../cli/diagnosis/finding";
 import { cli, cliOk, shell } from "../../support/e2e/cli";
 import { freeze, volumeOf } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";

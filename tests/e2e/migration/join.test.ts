@@ -1,7 +1,7 @@
 // `migrate from` joins three members of the chart's newest release, goes back, joins again and finishes.
 import assert from "node:assert/strict";
 
-import { checkSnapshot } from "../../../cli/backup/snapshot-file";
+import { checkSnapshot } from "../../../cli/backups/snapshot-file";
 import { Chart, FAILED, PAUSED, REFUSED, useChart } from "../../support/chart/chart";
 import { NAME } from "../../support/chart/manifests";
 import { cliOk } from "../../support/e2e/cli";

@@ -4,8 +4,8 @@ import { runInNewContext } from "vm";
 
 import type { Cluster } from "../../../cli/cluster/cluster";
 import { readPendingChange } from "../../../cli/cluster/pending-change";
-import { reasonToCopy } from "../../../cli/migration/method";
-import type { Source } from "../../../cli/migration/source";
+import { reasonToCopy } from "../../../cli/features/migrate/chart/method";
+import type { Source } from "../../../cli/features/migrate/chart/source";
 import { FULL } from "../../../cli/cluster/live-size";
 import { findPendingRequest } from "../../../cli/cluster/recovery-request";
 import { STAMP } from "../../../components/etcd-cluster/names";

@@ -9,7 +9,7 @@ import { readFact, recordFact } from "../../../archiver/facts";
 import { OPERATIONS } from "../../../archiver/store/operations";
 import { isRollbackAlarm, parseMembership } from "../../../cli/cluster/membership";
 import { COPY_NAME } from "../../../cli/cluster/old-members";
-import { checkSnapshot } from "../../../cli/backup/snapshot-file";
+import { checkSnapshot } from "../../../cli/backups/snapshot-file";
 import { keepCommand } from "../../../components/etcd-cluster/settings/formats/kept-volumes";
 import { parseQuantity } from "../../../components/etcd-cluster/settings/values/quantity";
 import { fresh, learner, Shell, voter } from "../../support/shell/functions";

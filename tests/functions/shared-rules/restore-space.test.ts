@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 
 import { DATA_ROOT, parseReport, REPORT_SCRIPT } from "../../../cli/cluster/pod-report";
-import { refuseUnlessFitting } from "../../../cli/plans/space";
+import { refuseUnlessFitting } from "../../../cli/features/restore/space";
 import { Shell } from "../../support/shell/functions";
 import { member, view } from "../../support/unit/cli-view";
 

@@ -5,8 +5,8 @@ import type { CoreV1Event, V1ContainerStatus, V1Pod } from "@kubernetes/client-n
 
 import type { Code } from "../../../cli/cluster/reason";
 import type { Member } from "../../../cli/cluster/view";
-import { CAUSES, LESSER_CAUSES } from "../../../cli/doctor/advice";
-import { explainMember } from "../../../cli/doctor/members";
+import { CAUSES, LESSER_CAUSES } from "../../../cli/diagnosis/advice";
+import { explainMember } from "../../../cli/diagnosis/members";
 import { Shell } from "../../support/shell/functions";
 import { member, view } from "../../support/unit/cli-view";
 

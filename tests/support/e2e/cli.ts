@@ -4,7 +4,7 @@ import { spawn } from "child_process";
 import { once } from "events";
 import * as path from "path";
 
-import type { Finding } from "../../../cli/doctor/finding";
+import type { Finding } from "../../../cli/diagnosis/finding";
 import { CLI_BIN } from "../../../tools/cli/etcd-cluster";
 import { collect, type Outcome } from "../../../tools/support/run";
 import { waitFor } from "../shell/wait";

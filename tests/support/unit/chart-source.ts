@@ -1,7 +1,7 @@
 // What `migrate from` reads from a healthy installation of the chart.
 import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
-import type { Source } from "../../../cli/migration/source";
+import type { Source } from "../../../cli/features/migrate/chart/source";
 import { NAME, ROOT_PASSWORD, statefulSet, type Values } from "../chart/manifests";
 
 export function sourceOf(values: Values, changes: Partial<Source> = {}): Source {

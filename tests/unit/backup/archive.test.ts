@@ -1,10 +1,10 @@
 // Continuous backups: their settings and pods, the names in the store, retention, and what the doctor says.
 import assert from "node:assert/strict";
 
-import { relativeSelector } from "../../../cli/archive/pod";
-import { shown } from "../../../cli/archive/text";
-import { refuseIfTooLarge, refuseUnsupportedUndo } from "../../../cli/commands/restore-prefix";
-import { archiveFinding } from "../../../cli/doctor/backups";
+import { relativeSelector } from "../../../cli/backups/archiver";
+import { shown } from "../../../cli/backups/key-text";
+import { refuseIfTooLarge, refuseUnsupportedUndo } from "../../../cli/features/restore/prefix";
+import { archiveFinding } from "../../../cli/diagnosis/backups";
 import type { EtcdClusterArgs } from "../../../components";
 import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
 import { estimateGrowth } from "../../../archiver/protocol";

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 
 import type { KubernetesObject, V1Pod } from "@kubernetes/client-node";
 
-import { readListing } from "../../../cli/backup/listing";
-import { Client } from "../../../cli/check/client";
-import { createNamespace } from "../../../cli/check/namespace";
+import { readListing } from "../../../cli/backups/listing";
+import { Client } from "../../../cli/features/check/client";
+import { createNamespace } from "../../../cli/features/check/namespace";
 import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
 import { createRequest, type Request } from "../../../cli/cluster/recovery-request";

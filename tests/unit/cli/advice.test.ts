@@ -6,11 +6,14 @@ import fc from "fast-check";
 
 import { POD_CODES } from "../../../cli/cluster/reason";
 import type { Member, View } from "../../../cli/cluster/view";
-import { advise } from "../../../cli/plans/accepted-advice";
-import { planReclaim } from "../../../cli/plans/reclaim";
-import { awaitsCleanup, planRecovery, planRestore, resumable } from "../../../cli/plans/recoveries";
-import { planReplacement, planRestart } from "../../../cli/plans/repairs";
+import { advise } from "../../../cli/features/doctor/accepted-advice";
+import { planReplacement } from "../../../cli/features/member/plan";
+import { planReclaim } from "../../../cli/features/reclaim/plan";
+import { planRecovery } from "../../../cli/features/recover/plan";
+import { planRestart } from "../../../cli/features/restart/plan";
+import { planRestore } from "../../../cli/features/restore/plan";
 import { createProgram } from "../../../cli/program";
+import { awaitsCleanup, resumable } from "../../../cli/recovery/plan";
 import { deleting, KINDS, LEADERLESS, member, silent, supported } from "../../support/unit/cli-view";
 
 const NOW = new Date();

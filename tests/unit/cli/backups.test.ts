@@ -1,11 +1,11 @@
 // What the commands say about overdue backups, about a restore that cannot fit, and after a rollback.
 import assert from "node:assert/strict";
 
-import { backupTable, parseBackups } from "../../../cli/backup/table";
-import { describe as describeStatus, buildStatus } from "../../../cli/commands/status";
-import { readOpenItems } from "../../../cli/doctor/checklist";
-import { diagnose } from "../../../cli/doctor/diagnose";
-import { planRestore } from "../../../cli/plans/recoveries";
+import { backupTable, parseBackups } from "../../../cli/backups/table";
+import { diagnose } from "../../../cli/diagnosis/diagnose";
+import { readOpenItems } from "../../../cli/features/doctor/checklist";
+import { planRestore } from "../../../cli/features/restore/plan";
+import { describe as describeStatus, buildStatus } from "../../../cli/features/status/status";
 import { cluster, member, SUPPORTED, view } from "../../support/unit/cli-view";
 
 const at = (time: string) => new Date(`2027-01-01T${time}Z`);

@@ -5,7 +5,7 @@ import { findFirstExpiry } from "../../../cli/cluster/certificates";
 import { parseReport } from "../../../cli/cluster/pod-report";
 import { findReplacement } from "../../../cli/cluster/replacement";
 import type { View } from "../../../cli/cluster/view";
-import { diagnose } from "../../../cli/doctor/diagnose";
+import { diagnose } from "../../../cli/diagnosis/diagnose";
 import { PUBLISHED_SETTINGS } from "../../../components/etcd-cluster/names";
 import { member, view } from "../../support/unit/cli-view";
 import { TestCa } from "../../support/shell/tls";

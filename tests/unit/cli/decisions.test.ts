@@ -1,17 +1,17 @@
 // What `etcd-cluster` concludes from a reading of the cluster.
 import assert from "node:assert/strict";
 
-import { setting } from "../../../cli/command-line/check";
+import { setting } from "../../../cli/features/check/command";
 import { quorumSurvives } from "../../../cli/cluster/evidence";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
 import { parseMembership } from "../../../cli/cluster/membership";
 import { findCluster } from "../../../cli/cluster/select";
 import type { View } from "../../../cli/cluster/view";
-import { completionsAfter } from "../../../cli/commands/completion";
-import { safeLines, withoutLogins } from "../../../cli/commands/report";
-import { choose } from "../../../cli/commands/restore";
-import { coloured, describe as describeStatus, buildStatus } from "../../../cli/commands/status";
-import { diagnose } from "../../../cli/doctor/diagnose";
+import { completionsAfter } from "../../../cli/features/completion/command";
+import { safeLines, withoutLogins } from "../../../cli/features/report/command";
+import { choose } from "../../../cli/features/restore/restore";
+import { coloured, describe as describeStatus, buildStatus } from "../../../cli/features/status/status";
+import { diagnose } from "../../../cli/diagnosis/diagnose";
 import { findRequest } from "../../../cli/cluster/recovery-request";
 import { createProgram } from "../../../cli/program";
 import { cluster, member, silent, view } from "../../support/unit/cli-view";

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { mock } from "node:test";
 
 import { COPY_NAME } from "../../../cli/cluster/old-members";
-import { doctor } from "../../../cli/commands/doctor";
-import { findUnfinishedMigration } from "../../../cli/doctor/old-members";
-import type { OutputOptions } from "../../../cli/support/output";
+import { doctor } from "../../../cli/features/doctor/command";
+import { findUnfinishedMigration } from "../../../cli/diagnosis/old-members";
+import type { OutputOptions } from "../../../cli/terminal/output";
 import { RECOVER_FROM } from "../../../components/etcd-cluster/for-cli";
 import { cluster, member, view } from "../../support/unit/cli-view";
 

@@ -8,12 +8,12 @@ import * as path from "path";
 
 import { Cluster, endingWithInput } from "../../../cli/cluster/cluster";
 import { collect, type Kubectl } from "../../../cli/cluster/kubectl";
-import { readsInput } from "../../../cli/commands/etcdctl";
-import { withoutCrashDetails } from "../../../cli/commands/report";
-import { describe as describeStatus, buildStatus } from "../../../cli/commands/status";
-import { findSecretManager } from "../../../cli/procedures/own-secret";
+import { readsInput } from "../../../cli/features/etcdctl/command";
+import { withoutCrashDetails } from "../../../cli/features/report/command";
+import { describe as describeStatus, buildStatus } from "../../../cli/features/status/status";
+import { findSecretManager } from "../../../cli/features/rotate/own-secret";
 import { seemsConfigured } from "../../../cli/stack/location";
-import { chooseExitCode, NoCluster } from "../../../cli/support/errors";
+import { chooseExitCode, NoCluster } from "../../../cli/terminal/errors";
 import { nextRunOf } from "../../../components/etcd-cluster/settings/values/cron";
 import { CHECKOUT } from "../../../tools/support/paths";
 import { cluster, member, view } from "../../support/unit/cli-view";

@@ -1,7 +1,7 @@
 // The doctor's advice when root cannot log in, and when kept volumes wait for a decision.
 import assert from "node:assert/strict";
 
-import { diagnose } from "../../../cli/doctor/diagnose";
+import { diagnose } from "../../../cli/diagnosis/diagnose";
 import { member, view } from "../../support/unit/cli-view";
 
 const scripts = (version: string) => [

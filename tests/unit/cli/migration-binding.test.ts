@@ -4,13 +4,13 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { requireSameObjects } from "../../../cli/migration/binding";
-import type { Migration } from "../../../cli/migration/progress";
+import { requireSameObjects } from "../../../cli/features/migrate/chart/binding";
+import type { Migration } from "../../../cli/features/migrate/chart/progress";
 import { requireProviderCluster } from "../../../cli/stack/provider";
 import { locateInState, type Location } from "../../../cli/stack/location";
 import type { Stack } from "../../../cli/stack/stack";
 import { State } from "../../../cli/stack/state";
-import { Refusal } from "../../../cli/support/errors";
+import { Refusal } from "../../../cli/terminal/errors";
 import { COMPONENT_TYPE } from "../../../components/etcd-cluster/names";
 
 const accepts = (check: Promise<unknown>) =>

@@ -4,12 +4,12 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 
 import type { Cluster } from "../../../cli/cluster/cluster";
-import type { OwnSettings } from "../../../cli/migration/own-settings";
-import { readStatefulSet, type Source } from "../../../cli/migration/source";
-import { checkStorageClass } from "../../../cli/migration/storage-class";
-import { planMigration } from "../../../cli/migration/plan";
+import type { OwnSettings } from "../../../cli/features/migrate/chart/own-settings";
+import { readStatefulSet, type Source } from "../../../cli/features/migrate/chart/source";
+import { checkStorageClass } from "../../../cli/features/migrate/chart/storage-class";
+import { planMigration } from "../../../cli/features/migrate/chart/plan";
 import { leaves } from "../../../cli/stack/stack";
-import { Refusal } from "../../../cli/support/errors";
+import { Refusal } from "../../../cli/terminal/errors";
 import { formatProblem } from "../../../components/etcd-cluster/settings/values/problem";
 import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { argsOfConfig } from "../../../stacks/config";

@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 
 import { quorumSurvives } from "../../../cli/cluster/evidence";
 import { directUrl, isOwnMember } from "../../../cli/cluster/old-members";
-import { buildStatus } from "../../../cli/commands/status";
-import { diagnose } from "../../../cli/doctor/diagnose";
-import { sourceName } from "../../../cli/command-line/migration";
-import { compareKeys } from "../../../cli/migration/differences";
-import type { Source } from "../../../cli/migration/source";
-import { trafficBetween } from "../../../cli/migration/traffic";
-import { planMigration } from "../../../cli/migration/plan";
+import { buildStatus } from "../../../cli/features/status/status";
+import { diagnose } from "../../../cli/diagnosis/diagnose";
+import { sourceName } from "../../../cli/features/migrate/chart/command";
+import { compareKeys } from "../../../cli/features/migrate/chart/differences";
+import type { Source } from "../../../cli/features/migrate/chart/source";
+import { trafficBetween } from "../../../cli/features/migrate/chart/traffic";
+import { planMigration } from "../../../cli/features/migrate/chart/plan";
 import { cluster, member, view } from "../../support/unit/cli-view";
 
 const HOST = "etcd-0.etcd-headless.shop.svc.cluster.local";

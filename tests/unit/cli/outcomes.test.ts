@@ -4,14 +4,14 @@ import * as fs from "fs";
 
 import type { KubernetesObject, V1PodTemplateSpec } from "@kubernetes/client-node";
 
-import { summarize } from "../../../cli/check/summary";
+import { summarize } from "../../../cli/features/check/summary";
 import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl, Outcome } from "../../../cli/cluster/kubectl";
 import { readView } from "../../../cli/cluster/view";
-import { advise } from "../../../cli/plans/accepted-advice";
-import type { Finding } from "../../../cli/doctor/finding";
-import type { Result } from "../../../cli/plans/plan";
-import { PASSWORD_ROTATION } from "../../../cli/procedures/root-password";
+import { advise } from "../../../cli/features/doctor/accepted-advice";
+import type { Finding } from "../../../cli/diagnosis/finding";
+import type { Result } from "../../../cli/terminal/plan";
+import { PASSWORD_ROTATION } from "../../../cli/features/rotate/root-password";
 import { follow } from "../../../cli/recovery/follow";
 import { member } from "../../support/unit/cli-view";
 

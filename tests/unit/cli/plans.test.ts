@@ -4,14 +4,17 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 
 import type { View } from "../../../cli/cluster/view";
-import { buildStatus } from "../../../cli/commands/status";
-import { diagnose } from "../../../cli/doctor/diagnose";
-import { advise } from "../../../cli/plans/accepted-advice";
-import { refuseIfChanged, type Plan } from "../../../cli/plans/plan";
-import { planContinuation, planRecovery, planRestore, resumable } from "../../../cli/plans/recoveries";
-import { planReclaim } from "../../../cli/plans/reclaim";
-import { planReplacement, planRestart } from "../../../cli/plans/repairs";
-import { Refusal, UsageError } from "../../../cli/support/errors";
+import { diagnose } from "../../../cli/diagnosis/diagnose";
+import { advise } from "../../../cli/features/doctor/accepted-advice";
+import { planReplacement } from "../../../cli/features/member/plan";
+import { planReclaim } from "../../../cli/features/reclaim/plan";
+import { planRecovery } from "../../../cli/features/recover/plan";
+import { planRestart } from "../../../cli/features/restart/plan";
+import { planRestore } from "../../../cli/features/restore/plan";
+import { buildStatus } from "../../../cli/features/status/status";
+import { planContinuation, resumable } from "../../../cli/recovery/plan";
+import { Refusal, UsageError } from "../../../cli/terminal/errors";
+import { refuseIfChanged, type Plan } from "../../../cli/terminal/plan";
 import {
     deleting,
     KINDS,

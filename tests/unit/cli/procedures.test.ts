@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import * as os from "os";
 
 import { diffSettings, planSteps, type Procedure, type Settings } from "../../../cli/procedures/procedure";
-import { CA_ROTATION, loginRotation } from "../../../cli/procedures/rotations";
+import { CA_ROTATION, loginRotation } from "../../../cli/features/rotate/rotations";
 import { isAbandoned } from "../../../cli/stack/stack";
-import { storageMigration } from "../../../cli/procedures/storage-migration";
-import { tlsMigration } from "../../../cli/procedures/tls-migration";
+import { storageMigration } from "../../../cli/features/migrate/storage";
+import { tlsMigration } from "../../../cli/features/migrate/tls";
 import { FORMAT_2_INPUTS } from "../../../components/etcd-cluster/resources/shared/format-1";
 import { STORAGE_GUARD } from "../../../components/etcd-cluster/update/guards/storage";
 import { TLS_GUARD } from "../../../components/etcd-cluster/update/guards/tls";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 
 import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
-import { readOpenItems } from "../../../cli/doctor/checklist";
+import { readOpenItems } from "../../../cli/features/doctor/checklist";
 import { cluster as plainCluster, member, view } from "../../support/unit/cli-view";
 
 const OWN_LABELS = { "k8s-app": "db", app: "etcd" };

@@ -6,7 +6,7 @@ import * as path from "path";
 import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl, Outcome } from "../../../cli/cluster/kubectl";
 import type { View } from "../../../cli/cluster/view";
-import { readRejectedClients, ROOT_CHANGED, ROOT_VERIFIED } from "../../../cli/doctor/rejected-clients";
+import { readRejectedClients, ROOT_CHANGED, ROOT_VERIFIED } from "../../../cli/features/doctor/rejected-clients";
 import { LEADERLESS, member, silent, view } from "../../support/unit/cli-view";
 
 /** The time of the members' reports, in seconds. */

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import type { Cluster } from "../../../cli/cluster/cluster";
 import { readResumedSettings } from "../../../cli/procedures/applied";
 import { diffSettings, planSteps, type Procedure, type Settings } from "../../../cli/procedures/procedure";
-import { tlsMigration } from "../../../cli/procedures/tls-migration";
+import { tlsMigration } from "../../../cli/features/migrate/tls";
 import type { EtcdClusterArgs } from "../../../components";
 import { PUBLISHED_SETTINGS } from "../../../components/etcd-cluster/names";
 import { settingsAnnotation } from "../../../components/etcd-cluster/resources/rollout/published-settings";

@@ -1,7 +1,7 @@
 // A stack keeps the default images that it was created with. The cluster and upgrade tiers check that with the real engine.
 import assert from "node:assert/strict";
 
-import { suggestImages } from "../../../cli/doctor/images";
+import { suggestImages } from "../../../cli/features/doctor/images";
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
 import { DEFAULT_IMAGES } from "../../../components/etcd-cluster/settings/formats/default-images";
 import { mockEngine, settled, type Answers } from "../../support/unit/mocks";

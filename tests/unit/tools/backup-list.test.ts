@@ -1,8 +1,8 @@
 // `etcd-cluster backup list`, against a kubectl that answers from a script.
 import assert from "node:assert/strict";
 
-import { readListing } from "../../../cli/backup/listing";
-import { parseBackups, backupTable } from "../../../cli/backup/table";
+import { readListing } from "../../../cli/backups/listing";
+import { parseBackups, backupTable } from "../../../cli/backups/table";
 import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
 import { locationOf } from "../../../tools/cli/cluster-of-stack";

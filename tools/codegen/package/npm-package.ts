@@ -2,7 +2,7 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { pack } from "../../../cli/init/tarball";
+import { pack } from "../../../cli/features/init/tarball";
 import { packageVersion } from "../../../cli/support/version";
 import { compile } from "./compile";
 

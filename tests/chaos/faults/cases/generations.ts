@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import * as path from "path";
 
-import type { Finding } from "../../../../cli/doctor/finding";
+import type { Finding } from "../../../../cli/diagnosis/finding";
 import { away, cordoned, describes, loseDisk, nameOf, podOf, renewed, quarantinedOrdinals } from "../pods";
 import { cli, exits } from "../../../support/e2e/cli";
 import { daemons, containerProcesses, frozen, seconds } from "../../../support/e2e/processes";

@@ -1,0 +1,53 @@
+/** The state of the continuous backups, for `status`, `doctor` and `backup list`. */
+import type { ArchiveStatus, ListedWindow } from "../../archiver/protocol";
+import { METRICS_PORT } from "../../components/etcd-cluster/for-cli";
+import { extractError } from "../cluster/kubectl";
+import type { ArchiveState, View } from "../cluster/view";
+import { formatAge, printable, table } from "../terminal/output";
+import { findArchiver, inArchiver, isContinuous } from "./archiver";
+
+/** Fetches the archiver's status. Undefined without continuous backups. */
+export async function readArchive(view: View): Promise<ArchiveState | undefined> {
+    const pod = findArchiver(view);
+    if (!pod) {
+        return isContinuous(view) ? { silence: "the archiver is not running" } : undefined;
+    }
+    const command = ["/toolbox/wget", "-q", "-Y", "off", "-O", "-", `http://127.0.0.1:${METRICS_PORT}/status`];
+    const { status, stdout, stderr } = await view.cluster.kubectl.run(inArchiver(pod, command), { seconds: 10 });
+    try {
+        return JSON.parse(status === 0 ? stdout : "") as ArchiveStatus;
+    } catch {
+        return {
+            silence: `the archiver does not answer: ${printable(extractError(stderr)) || "its reply was cut short"}`,
+        };
+    }
+}
+
+export function describeArchive(archive: ArchiveState, now = Date.now()): string {
+    if ("silence" in archive) {
+        return `continuous backup: ${archive.silence}`;
+    }
+    const { lagSeconds, hasBase, verified, backlog, gap, problems } = archive;
+    const ago = (time: number) => `${formatAge((now - time) / 1000)} ago`;
+    const unverified = hasBase ? "not verified yet" : "waiting for a base";
+    return [
+        `continuous backup: ${formatAge(lagSeconds)} behind, ${verified ? `revision ${verified.revision} verified ${ago(verified.time)}` : unverified}`,
+        ...(backlog ? [`  ${backlog} earlier revisions are still to be filled in`] : []),
+        ...(gap ? [`  last gap ${ago(gap.time)}: ${gap.reason}`] : []),
+        ...problems.map((problem) => `  ${printable(problem)}`),
+    ].join("\n");
+}
+
+/** Lists the recovery windows. Two rows of one cluster ID have a gap between them. */
+export const windowTable = (windows: ListedWindow[]): string =>
+    table([
+        ["FROM", "TO", "REVISIONS", "CLUSTER-ID", "NAME OF THE LAST POINT", "STARTED WHEN"],
+        ...windows.map(({ from, to, clusterId, reason }) => [
+            new Date(from.time).toISOString(),
+            new Date(to.time).toISOString(),
+            `${from.revision}-${to.revision}`,
+            clusterId,
+            `archive:${to.name}`,
+            reason,
+        ]),
+    ]);

@@ -1,0 +1,108 @@
+/**
+ * Lists the backups in the store. A pod reads the store, because only the pods have its credentials,
+ * its network path and its volume. Nothing here needs a member or the CronJob.
+ */
+import { setTimeout as sleep } from "timers/promises";
+
+import type { V1Job, V1Pod, V1PodTemplate } from "@kubernetes/client-node";
+
+import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
+import { inheritedAnnotations } from "../cluster/annotations";
+import type { Cluster } from "../cluster/cluster";
+import { succeeding } from "../cluster/kubectl";
+import { findPodFailure, pollJob } from "../cluster/pods";
+import { copyPodTemplate } from "../recovery/job-template";
+import { formatAge, log, logOnce } from "../terminal/output";
+
+/** In milliseconds: how long the pod may take to start and to finish, and the time between polls. */
+const LIMITS = { start: 180_000, finish: 900_000, poll: 1000 };
+type Limits = typeof LIMITS;
+
+const CONTAINER = "list-backups";
+const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+
+/** Runs list.sh in a Job and returns its log. Deletes the Job afterwards, even after a failure or Ctrl-C. */
+export async function readListing(cluster: Cluster, bases: "all" | "newest" = "all", limits = LIMITS): Promise<string> {
+    const { kubectl } = cluster;
+    const template = await readTemplate(cluster, cluster.names.backupList);
+    const container = template.template?.spec?.containers?.find(({ name }) => name === CONTAINER);
+    container?.env?.push({ name: "BASES", value: bases });
+    // With the template's name as its prefix, the Job's name could exceed the 63 characters of a label.
+    const name = `${cluster.name}-list-${Date.now().toString(36)}`;
+    const interrupted = new AbortController();
+    const interrupt = () => interrupted.abort();
+    SIGNALS.forEach((signal) => process.on(signal, interrupt));
+    try {
+        const input = JSON.stringify(buildListingJob(name, template, limits));
+        await succeeding(kubectl.run(["create", "--filename", "-"], { input }), `create Job ${name}`);
+        log(`- Job ${name} is reading the store`);
+        const pod = await waitForPod(cluster, name, limits, interrupted.signal);
+        return await succeeding(kubectl.run(["logs", pod, "--container", CONTAINER]), `read the log of pod ${pod}`);
+    } finally {
+        const { status, stderr } = await kubectl.run(["delete", "job", name, "--ignore-not-found", "--wait=false"]);
+        if (status !== 0) {
+            log(`warning: cannot delete Job ${name}. If it exists, it expires by itself: ${stderr.trim()}`);
+        }
+        SIGNALS.forEach((signal) => process.removeListener(signal, interrupt));
+    }
+}
+
+/** The pod template of the suspended Job `name`. A stack that an earlier version last updated has a PodTemplate instead. */
+async function readTemplate({ kubectl }: Cluster, name: string): Promise<V1PodTemplate> {
+    const read = (kind: string) => kubectl.run(["get", kind, name, "--ignore-not-found", "--output", "json"]);
+    const job = await succeeding(read("job"), `read Job ${name}`);
+    if (job.trim() !== "") {
+        const found = JSON.parse(job) as V1Job;
+        return { metadata: found.metadata, template: copyPodTemplate(found) };
+    }
+    const { stdout: template } = await read("podtemplate");
+    if (template.trim() === "") {
+        throw new Error(
+            `Job ${name} does not exist. Set backup to the store that you want to list, then run pulumi up. If backup is set, the Job was deleted, so run ${REFRESHING_UPDATE}. See docs/backups.md, 'Enable backups'.`,
+        );
+    }
+    return JSON.parse(template) as V1PodTemplate;
+}
+
+/** The deadline and the TTL remove the Job if this process is killed. */
+function buildListingJob(name: string, { metadata, template }: V1PodTemplate, limits: Limits): V1Job {
+    const activeDeadlineSeconds = Math.ceil(limits.finish / 1000) + 60;
+    return {
+        apiVersion: "batch/v1",
+        kind: "Job",
+        metadata: { name, labels: metadata?.labels, annotations: inheritedAnnotations(metadata) },
+        spec: { backoffLimit: 0, activeDeadlineSeconds, ttlSecondsAfterFinished: 300, template: template! },
+    };
+}
+
+/** Returns the name of the Job's pod once it has succeeded. Reports each obstacle when it appears. */
+async function waitForPod(cluster: Cluster, job: string, limits: Limits, interrupted: AbortSignal): Promise<string> {
+    const began = performance.now();
+    const report = logOnce();
+    let pod: V1Pod | undefined;
+    for (; !interrupted.aborted; await sleep(limits.poll)) {
+        const { pods, obstacle } = await pollJob(cluster, job);
+        if (pod && pods?.length === 0) {
+            throw new Error(`the pod of Job ${job} was deleted before it finished`);
+        }
+        pod = pods?.[0] ?? pod;
+        const phase = pod?.status?.phase;
+        if (phase === "Succeeded") {
+            return pod!.metadata!.name!;
+        }
+        if (phase === "Failed") {
+            throw new Error(`cannot list the backups: ${findPodFailure(pod!) ?? "the pod failed without a message"}`);
+        }
+        const goal = phase === "Running" ? "finish" : "start";
+        const limit = limits[goal];
+        if (performance.now() - began >= limit) {
+            throw new Error(
+                `the pod of Job ${job} did not ${goal} within ${formatAge(limit / 1000)}${obstacle ? `: ${obstacle}` : ""}`,
+            );
+        }
+        if (obstacle) {
+            report(`waiting: ${obstacle}`);
+        }
+    }
+    throw new Error("interrupted");
+}

@@ -1,0 +1,31 @@
+import { formatAge, printable, formatSize } from "../terminal/output";
+
+/** The results that backup pods record in a ConfigMap: see components/etcd-cluster/scripts/backup/lib/results.sh. */
+export type Results = Record<string, string>;
+
+/** Describes the last backups in one or two lines. `results` is undefined if backups are not enabled. `now` is in milliseconds. */
+export function describeResults(results: Results | undefined, now = Date.now()): string {
+    if (!results) {
+        return "backups: not enabled. See docs/backups.md, 'Enable backups'.";
+    }
+    const ago = (seconds: string) => `${formatAge(now / 1000 - Number(seconds))} ago`;
+    const verified = results.proven;
+    const failed = lastBackupFailure(results);
+    const verifiedTime = results["proven-time"] ?? "0";
+    const failedTime = results["failed-time"] ?? "0";
+    const size = formatSize(Number(results["proven-size"]));
+    return [
+        verified
+            ? `newest verified backup: ${verified}, revision ${results["proven-revision"]}, ${size}, taken and last seen in the store ${ago(verifiedTime)}`
+            : "newest verified backup: none yet; etcd-cluster backup now takes one",
+        ...(failed ? [`the last backup failed ${ago(failedTime)}: ${failed}`] : []),
+    ].join("\n");
+}
+
+export const NOT_SCHEDULED =
+    "not scheduled: the CronJob is created only after the rollout and the check of the store have succeeded. Run pulumi up to see why";
+
+export const lastBackupFailure = (results: Results): string | undefined =>
+    results.failed && Number(results["failed-time"]) > Number(results["proven-time"] ?? 0)
+        ? printable(results.failed)
+        : undefined;

@@ -1,0 +1,87 @@
+/** Checks and uploads snapshot files. A stream through the API server can end early without an error, so hashes are compared. */
+import { createHash } from "crypto";
+import * as fs from "fs";
+
+import { execArguments, type Cluster } from "../cluster/cluster";
+import { extractError, waitForExit, succeeding } from "../cluster/kubectl";
+import { DATA_ROOT, RESERVE_BYTES } from "../cluster/pod-report";
+import type { Member } from "../cluster/view";
+import { Refusal, UsageError } from "../terminal/errors";
+import { log, formatSize } from "../terminal/output";
+
+/** An uploaded file's name on the volume. It is fixed, so that no upload can replace one of the member's own files. */
+export const UPLOADED = "snapshot.db";
+const HASH_BYTES = 32;
+const PROGRESS_MS = 10_000;
+
+/** The shell keeps the output open: containerd 1.6 cuts the input of a process that closes it. */
+const RECEIVE = `cd ${DATA_ROOT} && dd of=${UPLOADED}.part bs=1M conv=fsync; exit`;
+const ACCEPT = `cd ${DATA_ROOT} && [ "$(sha256sum <${UPLOADED}.part | cut -c 1-64)" = "$1" ] && mv ${UPLOADED}.part "$2" && exit
+rm -f ${UPLOADED}.part; echo 'the copy has another SHA-256; run the command again' >&2; exit 1`;
+
+export interface Snapshot {
+    size: number;
+    sha256: string;
+}
+
+export async function upload(
+    cluster: Cluster,
+    { name, report }: Member,
+    file: string,
+    { size, sha256 }: Snapshot,
+    nameOnVolume = UPLOADED,
+): Promise<void> {
+    if (!report) {
+        throw new Refusal(`the pod ${name} does not run. Choose another member.`);
+    }
+    if (report.freeBytes < size + RESERVE_BYTES) {
+        throw new Refusal(
+            `the volume of ${name} is too small for this file. See docs/disaster-recovery.md, 'The backup does not fit'.`,
+        );
+    }
+    log(`- uploading ${formatSize(size)} to ${name}`);
+    const descriptor = fs.openSync(file, "r");
+    await transfer(
+        cluster,
+        execArguments(name, ["-c", RECEIVE], ["--stdin"]),
+        [descriptor, "ignore"],
+        () => "still uploading",
+    ).finally(() => fs.closeSync(descriptor));
+    await succeeding(cluster.shell(name, ACCEPT, [sha256, nameOnVolume], { seconds: 1800 }), `upload ${file}`);
+}
+
+export async function transfer(
+    cluster: Cluster,
+    args: string[],
+    stdio: (number | "ignore")[],
+    progress: () => string,
+): Promise<void> {
+    const child = cluster.kubectl.start(args, [...stdio, "pipe"]);
+    let stderr = "";
+    child.stderr!.on("data", (data: Buffer) => (stderr += data));
+    const timer = setInterval(() => log(`  ${progress()}`), PROGRESS_MS);
+    if ((await waitForExit(child).finally(() => clearInterval(timer))) !== 0) {
+        throw new Error(`the transfer failed: ${extractError(stderr)}`);
+    }
+}
+
+/** A snapshot ends with the SHA-256 of its content. Throws unless that matches. */
+export async function checkSnapshot(file: string): Promise<Snapshot> {
+    const stats = fs.statSync(file, { throwIfNoEntry: false });
+    if (!stats?.isFile()) {
+        throw new UsageError(`${file} is not a file`);
+    }
+    const { size } = stats;
+    if (size <= HASH_BYTES || size % 512 !== HASH_BYTES) {
+        throw new Refusal(`${file} has no hash at its end: it is truncated, compressed, or not an etcd snapshot.`);
+    }
+    const hash = createHash("sha256");
+    for await (const chunk of fs.createReadStream(file, { end: size - HASH_BYTES - 1 })) {
+        hash.update(chunk as Buffer);
+    }
+    const stored = Buffer.concat(await fs.createReadStream(file, { start: size - HASH_BYTES }).toArray());
+    if (!hash.copy().digest().equals(stored)) {
+        throw new Refusal(`${file} is damaged: its content does not match its hash.`);
+    }
+    return { size, sha256: hash.update(stored).digest("hex") };
+}

@@ -1,0 +1,77 @@
+/**
+ * Formats the output of scripts/backup/list.sh. Anyone who can write to the store chooses its paths and manifests, so no value
+ * reaches the terminal unchecked.
+ */
+import type { Candidate } from "../../archiver/catalogue/choice";
+import { byAge, parseManifest, parsePointName, formatStamp, type Manifest } from "../../archiver/catalogue/names";
+import { formatSize, table } from "../terminal/output";
+
+/** "backup CLUSTER/CLUSTER-ID/NAME MANIFEST" */
+const LINE = /^backup ([^ /]+)\/([0-9a-f]+)\/([^ ]+)(?: (.*))?$/s;
+const UNKNOWN = "unknown";
+const MAX_CELL_LENGTH = 100;
+
+/** Every field but `manifest` comes from the backup's path, which a restore also chooses by. */
+export interface ListedBackup extends Candidate {
+    time: string;
+    revision: string;
+    /** Undefined if the manifest is not a JSON object. */
+    manifest?: Manifest;
+}
+
+/** The backups in the pod's log, oldest first. */
+export function parseBackups(log: string): ListedBackup[] {
+    const found = log.split("\n").flatMap((line) => {
+        const [, cluster = "", clusterId = "", name = "", json = ""] = LINE.exec(line) ?? [];
+        const point = parsePointName(name);
+        return point ? [{ cluster, clusterId, name, time: point.time, revision: point.revision, json }] : [];
+    });
+    return found.sort(byAge).map(({ time, revision, json, ...path }) => ({
+        ...path,
+        time: formatStamp(time),
+        revision: String(revision),
+        manifest: parseManifest(json),
+    }));
+}
+
+/** Formats an untrusted value without spaces, so that it cannot pose as the text after it. */
+function word(value: unknown): string {
+    if (typeof value !== "string" || value === "") {
+        return UNKNOWN;
+    }
+    const text = value.replace(/[^!-~]/gu, "?");
+    return text.length > MAX_CELL_LENGTH ? `${text.slice(0, MAX_CELL_LENGTH)}...` : text;
+}
+
+function describeOrigin({ cluster, clusterId, manifest = {} }: ListedBackup): string {
+    const { namespace, stack, keyFingerprint: key } = manifest;
+    const origin = `Cluster ${word(cluster)}, ID ${word(clusterId)}, namespace ${word(namespace)}, stack ${word(stack)}`;
+    return `${origin}${key ? `, key ${word(key)}` : ""}:\n`;
+}
+
+const formatTime = (name: string): string => new Date(parsePointName(name)!.time).toISOString().replace(".000", "");
+
+const backupRow = ({ name, manifest: { size, etcdVersion } = {} }: ListedBackup): string[] => [
+    formatTime(name),
+    Number.isSafeInteger(size) && size! >= 0 ? formatSize(size!) : UNKNOWN,
+    word(etcdVersion),
+    `backup:${name}`,
+];
+
+/** Points out a safety backup. It is the newest of its cluster ID, so a user might choose it by mistake. */
+const describeSafetyBackup = ({ name, manifest: { reason } = {} }: ListedBackup): string =>
+    typeof reason === "string" && reason.startsWith("before a rollback")
+        ? `${formatTime(name)} is a safety backup: it has the data from just before a rollback.\n`
+        : "";
+
+/** One table for each origin. The newest backup is in the last one. */
+export function backupTable(backups: ListedBackup[]): string {
+    const origins = [...new Set(backups.map(describeOrigin).reverse())].reverse();
+    return origins
+        .map((origin) => {
+            const own = backups.filter((backup) => describeOrigin(backup) === origin);
+            const notes = own.map(describeSafetyBackup).join("");
+            return origin + notes + table([["TIME", "DB-SIZE", "ETCD", "SOURCE"], ...own.map(backupRow)]);
+        })
+        .join("\n");
+}

@@ -1,0 +1,119 @@
+/** Findings about the command itself: what it cannot see, and what an earlier run has left unfinished. */
+import { MAX_REPLICAS } from "../../components/etcd-cluster/for-cli";
+import { byQuorum, cannotSee, isHealthy, isUnseen } from "../cluster/evidence";
+import {
+    describeRequest,
+    findPendingRequest,
+    findRequest,
+    isCompleted,
+    isRefused,
+    type Request,
+} from "../cluster/recovery-request";
+import type { Member, View } from "../cluster/view";
+import { newSnapshotName } from "../support/local-file";
+import { printable, quoted } from "../terminal/output";
+import type { Advice, Found } from "./finding";
+
+export const unseen = (view: View): Found =>
+    view.members.some((member) => isUnseen(member) && !member.hasHungDisk) && {
+        id: "cannot-see",
+        problem: cannotSee(view),
+        data: "Nothing shows that data is in danger.",
+        advice: "Do not recover or restore. Repair kubectl exec first, or wait a minute if a node has just failed.",
+        next: view.cluster.kubectlCommand(`exec ${view.members.find(isUnseen)!.name} -c etcd -- /toolbox/true`),
+        manual: "docs/troubleshooting.md, 'Cannot see the members'",
+    };
+
+/** The command that created the request, and that continues it. Earlier versions did not record the path of a file. */
+export function resumingCommand({ cluster }: View, { purpose, backup, replays, file = "FILE" }: Request): string {
+    if (backup === undefined) {
+        return cluster.command(purpose.startsWith("restore") ? `restore ${quoted(printable(file))}` : "recover");
+    }
+    return cluster.command(replays ? `restore --to ${quoted(backup)}` : `restore ${quoted(`backup:${backup}`)}`);
+}
+
+export function pending(view: View): Found {
+    const request = findPendingRequest(view);
+    return (
+        request && {
+            id: "request-pending",
+            problem: `A request is pending: ${describeRequest(request)}.`,
+            data: "It replaces all data, and later writes are lost.",
+            advice: "This follows it to its end.",
+            next: resumingCommand(view, request),
+            manual: "docs/commands.md, 'Safety'",
+        }
+    );
+}
+
+/** Reports a restore request that the members wait for, but that no Job will run. */
+export function abandoned(view: View): Found {
+    const request = findRequest(view);
+    return (
+        request?.backup !== undefined &&
+        !isCompleted(view, request) &&
+        !isRefused(view, request) &&
+        !findPendingRequest(view) && {
+            id: "request-abandoned",
+            problem: `A request was interrupted before it began: ${describeRequest(request)}.`,
+            data: "It has changed nothing, and does not continue by itself.",
+            next: resumingCommand(view, request),
+            manual: "docs/commands.md, 'Safety'",
+        }
+    );
+}
+
+const DELETED_PVC = "docs/troubleshooting.md, 'A PVC is being deleted'";
+
+/** A PersistentVolume whose claimRef has no UID is never released, and binds to the next PVC of that name. */
+const KEEP_VOLUME = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: "Retain", claimRef: { uid: null } } });
+
+/** Without a quorum, no member can copy the data from a volume that goes with its pod. Most repairs would restart that pod. */
+export function volumeAtRisk(view: View, { name, pod, claim, report }: Member): Found {
+    const volume = claim?.metadata?.deletionTimestamp && claim.spec?.volumeName;
+    const isHeld = pod !== undefined && !pod.metadata?.deletionTimestamp && report?.hasData !== false;
+    if (!volume || !isHeld || byQuorum(view, { serving: true, down: false, unknown: true })) {
+        return undefined;
+    }
+    const keep = view.cluster.kubectlCommand(`patch persistentvolume ${volume} --type=merge -p ${quoted(KEEP_VOLUME)}`);
+    return {
+        id: "volume-at-risk",
+        problem: `The PVC of ${name} is being deleted, and goes when that pod stops.`,
+        data: "There is no quorum, so this volume may have the only copy of the data.",
+        advice: "This keeps the volume for the next pod. It needs the permission to patch PersistentVolumes. To give up the volume instead, only delete the pod.",
+        next: `${keep} && ${view.cluster.kubectlCommand(`delete pod ${name}`)}`,
+        manual: DELETED_PVC,
+    };
+}
+
+export const halfReplaced = (view: View, member: Member): Found =>
+    isHealthy(member) &&
+    member.claim?.metadata?.deletionTimestamp && {
+        id: "volume-deleted",
+        problem: `The PVC of ${member.name} is being deleted, and goes when that pod stops.`,
+        data: "The data is safe while the other members have a quorum.",
+        next: view.cluster.command(`member replace ${member.ordinal}`),
+        manual: DELETED_PVC,
+        ...withoutSpareQuorum(view),
+    };
+
+/** Extra advice if too many PVCs are being deleted. No member can be replaced until those that keep their volumes are a majority. */
+function withoutSpareQuorum({ members, cluster }: View): Partial<Advice> {
+    const needed = 2 * members.filter(({ claim }) => claim?.metadata?.deletionTimestamp).length + 1;
+    if (needed <= members.length) {
+        return {};
+    }
+    const data = "Too few volumes would be left for a quorum. Do not stop any pod.";
+    const save = cluster.command(`snapshot save ${newSnapshotName(cluster.name)}`);
+    return needed > MAX_REPLICAS
+        ? {
+              data,
+              advice: "Stop the applications, and save the data. Then delete the pods, and restore that file.",
+              next: save,
+          }
+        : {
+              data,
+              advice: "This saves the data, and adds members. The others can then be replaced, and you can scale down again.",
+              next: `${save} && pulumi config set replicas ${needed} && pulumi up`,
+          };
+}

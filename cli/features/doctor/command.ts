@@ -1,0 +1,94 @@
+/** `doctor`: what is wrong, whether the data is safe, and what to run next. It changes nothing. */
+import type { Command } from "commander";
+
+import { describeArchive, readArchive } from "../../backups/archive-state";
+import type { Cluster } from "../../cluster/cluster";
+import { fetchHashes } from "../../cluster/hashes";
+import { findReplacement } from "../../cluster/replacement";
+import { readView } from "../../cluster/view";
+import { add } from "../../command-line";
+import { readWarnings } from "../../diagnosis/diagnose";
+import type { Finding } from "../../diagnosis/finding";
+import { describeCopy, describeJoin, findUnfinishedMigration } from "../../diagnosis/old-members";
+import { EXIT } from "../../terminal/errors";
+import { print, type OutputOptions } from "../../terminal/output";
+import { advise } from "./accepted-advice";
+import { readOpenItems } from "./checklist";
+import { readRejectedClients, type Note } from "./rejected-clients";
+
+export function addDoctor(program: Command): void {
+    add(
+        program,
+        "doctor",
+        "Says what is wrong, whether the data is safe, and what to run next. For a healthy cluster, it lists the open items of the production checklist. It notes the clients that etcd rejected recently. It changes nothing.",
+        ["doctor"],
+        doctor,
+    );
+}
+
+export async function doctor(cluster: Cluster, options: OutputOptions): Promise<number> {
+    const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster)]);
+    const [archive, notes] = await Promise.all([readArchive(view), readRejectedClients(view)]);
+    const findings = advise({ ...(await fetchHashes(view)), archive }, warnings).map((finding) => ({
+        ...finding,
+        problem: cluster.adapt(finding.problem),
+        advice: finding.advice && cluster.adapt(finding.advice),
+        next: cluster.adapt(finding.next),
+    }));
+    const replacement = findReplacement(view);
+    const automatic = replacement ? [`Automatic replacement: ${replacement.text}.`] : [];
+    const unfinishedMigration = findUnfinishedMigration(view);
+    if (findings.length > 0) {
+        print(
+            options,
+            { healthy: false, findings, notes, archive, replacement, unfinishedMigration },
+            [describe(findings), ...automatic, ...describeCopy(view), ...describeNotes(notes)].join("\n\n"),
+        );
+        return EXIT.unhealthy;
+    }
+    const checklist = await readOpenItems(view);
+    const open = [
+        "",
+        "Open items of docs/production.md, 'Production checklist':",
+        ...checklist.map((item) => `  - ${item}`),
+    ];
+    const lines = [
+        `${cluster.name} in namespace ${cluster.namespace} is healthy.`,
+        ...describeJoin(view),
+        ...describeCopy(view),
+        ...(archive ? [describeArchive(archive)] : []),
+        ...automatic,
+        ...describeNotes(notes).flatMap((paragraph) => ["", paragraph]),
+        ...(checklist.length > 0 ? open : []),
+    ];
+    const value = { healthy: true, findings, notes, checklist, archive, replacement, unfinishedMigration };
+    print(options, value, lines.join("\n"));
+    return EXIT.ok;
+}
+
+/** One paragraph, or none. */
+function describeNotes(notes: Note[]): string[] {
+    const lines = [
+        "Notes on clients; see docs/troubleshooting.md, 'A client cannot connect':",
+        ...notes.map(({ text }) => `  - ${text}`),
+    ];
+    return notes.length > 0 ? [lines.join("\n")] : [];
+}
+
+/** Only the first finding gets advice and a command, because the others often follow from it. */
+function describe([first, ...others]: Finding[]): string {
+    const { problem, data, advice, next, manual } = first!;
+    const lines = [
+        `Problem: ${problem}`,
+        `Data:    ${data}`,
+        ...(advice ? [`Advice:  ${advice.replaceAll("\n", "\n         ")}`] : []),
+        `Next:    ${next}`,
+        `Manual:  ${manual}`,
+        ...(others.length > 0 ? ["", "Also found:", ...others.map((other) => `  - ${summary(other)}`)] : []),
+    ];
+    return lines.join("\n");
+}
+
+/** A problem's first sentence. The later ones are advice, except in two findings, where they name the cause. */
+const summary = ({ id, problem }: Finding): string =>
+    ["member-stuck", "volume-unmountable"].includes(id) ? problem : problem.split(/(?<=\.) /)[0]!;

@@ -1,0 +1,60 @@
+/** `etcdctl -- ARGS`: runs etcdctl as root in a member's pod. */
+import type { Command } from "commander";
+
+import { endingWithInput, ETCDCTL, execArguments, type Cluster } from "../../cluster/cluster";
+import { waitForExit } from "../../cluster/kubectl";
+import { memberAt, readView, type Member, type View } from "../../cluster/view";
+import { add, memberOption } from "../../command-line";
+
+export function addEtcdctl(program: Command): void {
+    add(
+        program,
+        "etcdctl",
+        "Runs etcdctl as root in a member's pod. Standard input and the exit code pass through.",
+        ["etcdctl -- get --prefix /orders/", "etcdctl -- put greeting <value.txt"],
+        etcdctl,
+    )
+        .addOption(memberOption("any that serves"))
+        .argument("<args...>", "the arguments of etcdctl, after --");
+}
+
+async function etcdctl(cluster: Cluster, options: { member?: number }, args: string[]): Promise<number> {
+    const view = await readView(cluster, true);
+    const { name } = options.member === undefined ? bestMember(view) : memberAt(view, options.member);
+    // Password prompts need a terminal, but a terminal would alter piped data.
+    const hasTerminal = process.stdin.isTTY && process.stdout.isTTY;
+    const flags = ["--stdin", "--quiet", ...(hasTerminal && readsInput(args) ? ["--tty"] : [])];
+    const script = [ETCDCTL, ...args];
+    // kubectl would swallow the input of a shell loop. The pipe ends with this process, however that ends.
+    const command = readsInput(args) ? script : endingWithInput(script);
+    const input = readsInput(args) ? "inherit" : "pipe";
+    return waitForExit(cluster.kubectl.start(execArguments(name, command, flags), [input, "inherit", "inherit"]));
+}
+
+/** The options of put, and the global ones, that take no value. */
+const SWITCH = /=|^--(prev-kv|ignore-\w+|debug|hex|insecure-[\w-]+)$/;
+
+/** Whether etcdctl reads a value, a password or commands from standard input. */
+export function readsInput(args: string[]): boolean {
+    const end = args.includes("--") ? args.indexOf("--") : args.length;
+    const options = args.slice(0, end);
+    const takesValue = (word = "") => /^(--|-.$)/.test(word) && !SWITCH.test(word);
+    const operands = options.filter((word, index) => !word.startsWith("-") && !takesValue(options[index - 1]));
+    const [command, ...rest] = operands.concat(args.slice(end + 1));
+    const line = options.join(" ");
+    const asksPassword = /(^| )--user[ =][^: ]+( |$)/.test(line) && !/(^| )--password[ =]/.test(line);
+    const isInteractive = options.some((word) => /^(-i|--interactive(=.*)?)$/.test(word));
+    const setsPassword = command === "user" && ["add", "passwd"].includes(rest[0] ?? "");
+    const lacksValue = command === "put" && rest.length < 2 && !options.includes("--ignore-value");
+    return command === "txn" || lacksValue || setsPassword || isInteractive || asksPassword;
+}
+
+export function bestMember({ members, cluster }: View): Member {
+    const member = members.find(({ report }) => report?.hasQuorum) ?? members.find(({ report }) => report?.metrics);
+    if (!member) {
+        throw new Error(
+            `no pod of ${cluster.name} in namespace ${cluster.namespace} answers with a running etcd. Next: ${cluster.command("doctor")}`,
+        );
+    }
+    return member;
+}

@@ -1,0 +1,32 @@
+/** Whether a restore fits on a member's volume. The pods check that again; see scripts/member/receive.sh. */
+import { parseQuantity, STORAGE_SIZE } from "../../../components/etcd-cluster/for-cli";
+import { DATA_ROOT, RESERVE_BYTES } from "../../cluster/pod-report";
+import type { Member, View } from "../../cluster/view";
+import { Refusal } from "../../terminal/errors";
+import { formatSize } from "../../terminal/output";
+
+/** The margin on a volume with old data, whose WAL files later free the space for the new ones. */
+const MARGIN_BYTES = 16 * 2 ** 20;
+
+/** Refuses unless the restore fits. A snapshot file needs twice its size, because it is unpacked on the volume; a backup arrives unpacked. */
+export function refuseUnlessFitting(view: View, { name, report, claim }: Member, size: number, isFile: boolean): void {
+    const desired = parseQuantity(view.statefulSet?.metadata?.annotations?.[STORAGE_SIZE] ?? "0") ?? 0;
+    const willExpand = !isFile && desired > (parseQuantity(claim?.status?.capacity?.storage ?? "0") ?? 0);
+    if (!report || willExpand) {
+        return;
+    }
+    const needed = isFile ? 2 * size + RESERVE_BYTES : size + (report.hasData ? MARGIN_BYTES : RESERVE_BYTES);
+    const { freeBytes, spareBytes = 0, leftoverBytes = 0, uploadBytes = 0 } = report;
+    const missing = needed - freeBytes - spareBytes - (isFile ? uploadBytes : leftoverBytes);
+    if (missing > 0 && !isFile && missing <= uploadBytes) {
+        const deletion = view.cluster.kubectlCommand(`exec ${name} -c etcd -- /toolbox/rm ${DATA_ROOT}/snapshot.db`);
+        throw new Refusal(
+            `the snapshot file that was uploaded to ${name} takes the space for this restore. If you no longer need it: ${deletion}`,
+        );
+    }
+    if (missing > 0) {
+        throw new Refusal(
+            `the volume of ${name} lacks ${formatSize(missing)} for this restore. Raise storageSize, or choose a member with more space by --member. See docs/disaster-recovery.md, 'The backup does not fit'.`,
+        );
+    }
+}
