@@ -74,6 +74,8 @@ module.exports = {
             { path: `^${COMPONENT}(settings/|names\\.ts|for-cli\\.ts|util/unresolved\\.ts)` },
             {
                 path: `node_modules/|^(https?|http2|child_process)$|^${COMPONENT}(update|resources|util/(awaiting|hooks|sdk-internals))`,
+                // These are small and have no dependencies, so the command still starts quickly.
+                pathNot: "node_modules/(damerau-levenshtein|tzdata)/",
                 dependencyTypesNot: ["type-only"],
             },
         ),

@@ -1,10 +1,15 @@
 /** The time zones that a CronJob accepts. */
+import { zones } from "tzdata";
+
 import { knownToIntl } from "../values/cron";
 import { rewritten } from "../values/scalar-spelling";
 import { closest } from "../values/suggestions";
-import { ZONES_BY_AREA } from "./time-zone-names";
 
-const ZONES = Object.entries(ZONES_BY_AREA).flatMap(([area, names]) => names.split(/\s+/).map((name) => area + name));
+/**
+ * The zones and links of the IANA database, without its placeholder. The API server looks names up there, with their exact case.
+ * Intl ignores case, accepts abbreviations such as PST, and lists no links.
+ */
+const ZONES = Object.keys(zones).filter((zone) => zone !== "Factory");
 
 /** Node.js may know zones that are newer than the list. */
 export const isTimeZone = (value: unknown): boolean =>
