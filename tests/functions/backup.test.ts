@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as fc from "fast-check";
 
+import { keepVariables } from "../support/shell/backup-step";
 import { Shell } from "../support/shell/functions";
 
 /** A backup name without an extension. */
@@ -23,10 +24,7 @@ interface Keep {
 /** The names that retention deletes after the backup `current`. */
 function expired(names: string[], current: string, keep?: Keep): string[] {
     const shell = new Shell(["backup/lib/names", "backup/lib/retention"]).has("data/names", names.join("\n"));
-    if (keep) {
-        const env = Object.entries(keep).map(([span, count]) => [`KEEP_${span.toUpperCase()}`, String(count)]);
-        shell.with(Object.fromEntries(env) as Record<string, string>);
-    }
+    shell.with(keepVariables(keep));
     const { out, status, said } = shell.run(`retention_expired ${current} <"$DATA_ROOT/names"`);
     assert.equal(status, 0, said);
     return out;

@@ -3,6 +3,7 @@ import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
+import { KEEP } from "../../../components/etcd-cluster/settings/formats/backup";
 import { Shell } from "./functions";
 
 const UID = "0b2c0000-0000-4000-8000-000000000000";
@@ -28,6 +29,10 @@ export const DIRECTORY = "store:bucket/set/a1";
 /** How the message of a failed backup ends. */
 export const FAILURE_HINT = "Earlier backups are unchanged. See docs/backups.md, 'When a backup fails'";
 
+/** The variables that the pod template sets for `backup.keep`. */
+export const keepVariables = (keep = KEEP): Record<string, string> =>
+    Object.fromEntries(Object.entries(keep).map(([period, count]) => [`KEEP_${period.toUpperCase()}`, String(count)]));
+
 /** A shell for one script. The facts file exists only if there are facts. The termination message goes to "verdict". */
 export function step(script: string, facts: Record<string, string> = {}): Shell {
     const shell = new Shell([script]);
@@ -42,6 +47,7 @@ export function step(script: string, facts: Record<string, string> = {}): Shell 
         TERMINATION_LOG: path.join(shell.folder, "verdict"),
         POD_UID: UID,
         DESTINATION: "store:bucket",
+        ...keepVariables(),
     });
 }
 

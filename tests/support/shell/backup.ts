@@ -12,6 +12,7 @@ import { promisify } from "util";
 import type { EtcdBackupS3 } from "../../../components";
 import { storeEnvironment } from "../../../components/etcd-cluster/resources/backup/store";
 import type { Plain } from "../../../components/etcd-cluster/util/unresolved";
+import { keepVariables } from "./backup-step";
 import type { Cluster } from "./cluster";
 import { environment } from "./environment";
 import { TestCa } from "./tls";
@@ -299,7 +300,7 @@ export class Backup {
             fs.mkdirSync(path.join(cluster.folder, "backup"), { recursive: true });
         }
         const where = store?.env ?? { DESTINATION: "/backup", STORE_RETRIES: "1" };
-        const pod = await cluster.addBackup({ ...where, ...env }, store?.secrets ?? {});
+        const pod = await cluster.addBackup({ ...keepVariables(), ...where, ...env }, store?.secrets ?? {});
         return new Backup(cluster, pod);
     }
 

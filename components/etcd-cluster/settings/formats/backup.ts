@@ -26,7 +26,7 @@ import { DEFAULT_IMAGES } from "./default-images";
 import { isTimeZone, timeZone, zoneMeantBy } from "./time-zone";
 
 const STORES = ["volume", "s3", "azure", "gcs"] as const;
-const KEEP = { last: 6, hourly: 24, daily: 7, weekly: 4 };
+export const KEEP = { last: 6, hourly: 24, daily: 7, weekly: 4 };
 const DEFAULTS = {
     timeZone: "Etc/UTC",
     verifyInterval: "15m",

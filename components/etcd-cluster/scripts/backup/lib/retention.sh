@@ -30,7 +30,7 @@ retention_abandoned() {
 # retention_expired NAME: reads file names and prints those to delete. NAME is the current backup, without an extension. A
 # manifest precedes its snapshot, so an interruption leaves no manifest without one. Files not named like backups are ignored.
 retention_expired() {
-    names_of_backups | sort -r | awk -v current="$1" -v last="${KEEP_LAST:-6}" -v hourly="${KEEP_HOURLY:-24}" -v daily="${KEEP_DAILY:-7}" -v weekly="${KEEP_WEEKLY:-4}" "$TIME_FUNCTIONS"'
+    names_of_backups | sort -r | awk -v current="$1" -v last="$KEEP_LAST" -v hourly="$KEEP_HOURLY" -v daily="$KEEP_DAILY" -v weekly="$KEEP_WEEKLY" "$TIME_FUNCTIONS"'
         function is_first(kind, span, limit) {
             if ((kind, span) in seen) return 0
             seen[kind, span] = 1

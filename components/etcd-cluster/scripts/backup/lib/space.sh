@@ -31,7 +31,7 @@ space_fail() {
 # space_needed_mb: prints the size of all backups that may be kept, plus the next backup. The newest counts for every period.
 space_needed_mb() {
     local each count=2
-    for each in "${KEEP_LAST:-6}" "${KEEP_HOURLY:-24}" "${KEEP_DAILY:-7}" "${KEEP_WEEKLY:-4}"; do
+    for each in "$KEEP_LAST" "$KEEP_HOURLY" "$KEEP_DAILY" "$KEEP_WEEKLY"; do
         if [ "$each" -gt 0 ]; then count=$((count + each - 1)); fi
     done
     echo $((count * $(facts_get stored) / 1000000 + 1))
