@@ -189,7 +189,6 @@ describe("EtcdCluster", () => {
             clusterDomain: "cluster.local",
             marker: "without data of Pulumi",
             claims: "of the claim template is remembered",
-            knownDowngrade: true,
             format: 6,
         });
     });

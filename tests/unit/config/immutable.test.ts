@@ -60,7 +60,6 @@ describe("immutable inputs", () => {
             version: "3.6.x",
             marker: "without data of Pulumi",
             claims: "of the claim template is remembered",
-            knownDowngrade: true,
             format: 6,
         };
         const tls = {

@@ -5,9 +5,9 @@ import { VERSION_GUARD } from "../../../components/etcd-cluster/update/guards/ve
 
 type Versions = Record<string, unknown>;
 
-const versionRefusals = ({ running, attempted, desired, allowDowngrade, allowedDowngrade, knownDowngrade }: Versions) =>
+const versionRefusals = ({ running, attempted, desired, allowDowngrade, allowedDowngrade }: Versions) =>
     VERSION_GUARD.refusals({
-        before: { version: attempted, allowDowngrade: allowedDowngrade, knownDowngrade },
+        before: { version: attempted, allowDowngrade: allowedDowngrade },
         after: { version: desired, allowDowngrade },
         outputs: { version: running },
         succeeded: running !== undefined,
@@ -53,12 +53,10 @@ describe("a change of version", () => {
         assert.equal(versionRefusals({ running: "3.6.16", attempted: "3.6.20", desired: "3.5.32" }).length, 1);
     });
 
-    it("may go down by one minor version with allowDowngrade, if the members' scripts support it", () => {
+    it("may go down by one minor version with allowDowngrade", () => {
         for (const versions of [from("3.7.1", "3.6.16"), from("3.6.16", "3.5.33")]) {
             assert.match(versionRefusals(versions).join(), /set allowDowngrade to true/);
-            const allowed = { ...versions, allowDowngrade: true };
-            assert.match(versionRefusals(allowed).join(), /scripts that cannot downgrade etcd. Run pulumi up with/);
-            assert.deepEqual(versionRefusals({ ...allowed, knownDowngrade: true }), []);
+            assert.deepEqual(versionRefusals({ ...versions, allowDowngrade: true }), []);
         }
     });
 

@@ -1,11 +1,10 @@
 /**
- * Everything that exists only to upgrade a format 1 stack. Format 1 differs from format 2 in three ways:
+ * Everything that exists only to upgrade a format 1 stack. Format 1 differs from format 2 in two ways:
  *
  * - Pulumi wrote data into the cluster-state ConfigMap.
  * - The size of the PVC template was not kept in the stack's state, so volumes could not be resized.
- * - The members' scripts could not downgrade etcd.
  *
- * A format 2 stack is recognized by three inputs that it records on the component.
+ * A format 2 stack is recognized by two inputs that it records on the component.
  */
 import type * as pulumi from "@pulumi/pulumi";
 
@@ -15,7 +14,7 @@ export const CLUSTER_STATE_LAYOUT = "without data of Pulumi";
 export const SIZE_LAYOUT = "of the claim template is remembered";
 
 /** Never change these keys or values: every existing stack would be taken for format 1. */
-export const FORMAT_2_INPUTS = { marker: CLUSTER_STATE_LAYOUT, claims: SIZE_LAYOUT, knownDowngrade: true };
+export const FORMAT_2_INPUTS = { marker: CLUSTER_STATE_LAYOUT, claims: SIZE_LAYOUT };
 
 /**
  * Options for the cluster-state ConfigMap during the first `pulumi up` of a format 1 stack; empty for any other stack.
@@ -37,17 +36,13 @@ export function format1ClusterStateOptions(previous: Recorded | undefined): pulu
 export const format1PvcTemplateSize = (previous: Recorded | undefined): string | undefined =>
     previous?.storageSize as string | undefined;
 
-/** Why a format 1 stack cannot resize its volumes yet; undefined for format 2. `layout` is the recorded `claims` input. */
+/**
+ * Why a format 1 stack cannot resize its volumes yet; undefined for format 2. `layout` is the recorded `claims` input. If that update were
+ * killed before it creates the Stash, the next one would take the new size for the template's, and expand no volume.
+ */
 export function format1ResizeRefusal(layout: unknown, from: unknown, to: unknown): string | undefined {
     const [current, desired] = [from, to].map((size) => JSON.stringify(size));
     return layout === SIZE_LAYOUT
         ? undefined
         : `  storageSize cannot be changed from ${current} to ${desired} yet: this stack was last updated by a version of this program that cannot resize volumes. Run pulumi up with ${current} first.`;
-}
-
-/** Why a format 1 stack cannot downgrade etcd yet; undefined for format 2. `knownDowngrade` is the recorded input of that name. */
-export function format1DowngradeRefusal(knownDowngrade: unknown, from: string, to: string): string | undefined {
-    return knownDowngrade === true
-        ? undefined
-        : `  version cannot be changed from ${from} to ${to} yet: the members run scripts that cannot downgrade etcd. Run pulumi up with version ${from} first.`;
 }

@@ -3,7 +3,6 @@
  * and from 3.6 on an explicit downgrade by one minor version. etcd refuses other changes too, but only after the first member has
  * restarted.
  */
-import { format1DowngradeRefusal } from "../../resources/shared/format-1";
 import { DEFAULT_IMAGES } from "../../settings/formats/default-images";
 import { input, resolved } from "../../settings/options";
 import type { Change, Guard } from "./guard";
@@ -11,7 +10,6 @@ import type { Change, Guard } from "./guard";
 /** The first version that can convert its data to the format of the previous minor version. */
 const DOWNGRADES_FROM = "3.6.0";
 
-/** Older stacks have recorded no versions. */
 function versionRefusals({ before, after, outputs }: Change): string[] {
     // The version that all members run is missing if the last `pulumi up` failed.
     const running = outputs.version as string | undefined;
@@ -31,11 +29,11 @@ function versionRefusals({ before, after, outputs }: Change): string[] {
               ];
     }
     if (to === from - 1 && from >= minorIndex(DOWNGRADES_FROM)!) {
-        const refusal =
-            after.allowDowngrade === true
-                ? format1DowngradeRefusal(before.knownDowngrade, running, desired!)
-                : `  version cannot be changed from ${running} to ${desired}: this is a downgrade, and the members must convert their data first. To allow that, set allowDowngrade to true. See docs/operations.md, 'Downgrade etcd'.`;
-        return refusal === undefined ? [] : [refusal];
+        return after.allowDowngrade === true
+            ? []
+            : [
+                  `  version cannot be changed from ${running} to ${desired}: this is a downgrade, and the members must convert their data first. To allow that, set allowDowngrade to true. See docs/operations.md, 'Downgrade etcd'.`,
+              ];
     }
     if (to < from) {
         return [
