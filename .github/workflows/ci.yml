@@ -23,8 +23,8 @@ jobs:
         include:
           - { node: 24, command: npm test }
           - { node: 20, command: npm test -- unit }
-          - { node: 24, command: "npm test -- all --file tests/scripts/,tests/archive/ --shard 1/2" }
-          - { node: 24, command: "npm test -- all --file tests/scripts/,tests/archive/ --shard 2/2" }
+          - { node: 24, command: npm test -- all --file tests/scripts/ }
+          - { node: 24, command: npm test -- all --file tests/archive/ }
           - { node: 24, command: npm test -- all --file examples/installation }
           - { node: 24, command: npm test -- all --file e2e/project/ }
     steps:

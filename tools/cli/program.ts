@@ -1,5 +1,5 @@
 /** The command lines of `npm run …`. Each command takes only its own options, because an ignored one could hit the wrong cluster. */
-import { Command, Option } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
 
 import { runTests } from "../test-runner";
 import { runAllTests } from "../test-runner/all";
@@ -64,6 +64,21 @@ function addClusterCommands(program: Command): void {
         .action((command, options) => finish(shell(options, command)));
 }
 
+function parseCount(text: string): number {
+    if (!/^[1-9]\d*$/.test(text)) {
+        throw new InvalidArgumentError("It must be a whole number from 1.");
+    }
+    return Number(text);
+}
+
+function parseList(text: string): string[] {
+    const items = text.split(",").map((each) => each.trim());
+    if (items.includes("")) {
+        throw new InvalidArgumentError("It must be parts of paths, such as cluster/tls,scripts/loss.");
+    }
+    return items;
+}
+
 function addTestCommands(program: Command): void {
     const grep = new Option("-g, --grep <pattern>", "only the tests with a matching title");
     const jobs = new Option("--jobs <n>", "how many run in parallel");
@@ -82,10 +97,9 @@ function addTestCommands(program: Command): void {
     });
     test.command("all")
         .description("Runs the other tests except the long suites, and resumes where the last run stopped.")
-        .option("--file <a,b>", "the files whose path contains one of these")
-        .option("--shard <i/n>", "one of n shards, counted from 1")
+        .option("--file <a,b>", "the files whose path contains one of these", parseList)
+        .option("--jobs <n>", "how many files run in parallel", parseCount)
         .addOption(grep)
-        .addOption(jobs)
         .addOption(fresh)
         .addOption(list)
         .action((options) => finish(runAllTests(options)));

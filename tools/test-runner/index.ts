@@ -6,12 +6,12 @@
 import { buildMissing } from "./missing";
 import { PLAN } from "./plan";
 import { Stopping } from "./processes";
-import { NOTHING, sumOf, type Result } from "./result";
-import { runTier, type Run } from "./run-tier";
+import { runQueue, type Run } from "./queue";
+import { notReached, type Result } from "./result";
 import { Screen } from "./screen";
 import { noteSeconds } from "./seconds";
 import { failedOf, summarize } from "./summary";
-import type { Lane, Plan, Tier } from "./tier";
+import type { Lane, Plan } from "./tier";
 
 /** Runs the named tiers one after the other, or without names those of `npm test`. Returns the exit status. */
 export async function runTests(names: string[], grep?: string, plan: Plan = PLAN): Promise<number> {
@@ -24,17 +24,10 @@ export async function runTests(names: string[], grep?: string, plan: Plan = PLAN
     }
     const begun = Date.now();
     const run: Run = { screen: new Screen(), stopping: new Stopping(), grep, byName: names.length > 0 };
-    const results = await run.stopping.during(() =>
-        run.byName
-            ? runLane(
-                  tiers.filter(({ name }) => names.includes(name)),
-                  run,
-              )
-            : runAll(plan, run),
-    );
+    const named = tiers.filter(({ name }) => names.includes(name));
+    const results = await run.stopping.during(() => (run.byName ? runLane(named, run) : runAll(plan, run)));
     if (grep === undefined) {
-        const passed = results.filter(({ failed }) => failed === 0);
-        noteSeconds(sumOf(passed).files);
+        noteSeconds(results);
     }
     return summarize(results, Date.now() - begun, grep !== undefined);
 }
@@ -46,7 +39,7 @@ async function runAll({ gate, rest }: Plan, run: Run): Promise<Result[]> {
     try {
         const results = await sideBySide(gate, run);
         return failedOf(results) > 0
-            ? [...results, ...rest.flat().map((tier) => notReached(tier, "the gate has failed"))]
+            ? [...results, ...rest.flat().map(({ name }) => notReached(name, "the gate has failed"))]
             : [...results, ...(await sideBySide(rest, run))];
     } finally {
         building.stop();
@@ -58,17 +51,7 @@ async function sideBySide(lanes: Lane[], run: Run): Promise<Result[]> {
     return (await Promise.all(lanes.map((lane) => runLane(lane, run)))).flat();
 }
 
-async function runLane(lane: Lane, run: Run): Promise<Result[]> {
-    const results: Result[] = [];
-    for (const tier of lane) {
-        results.push(run.stopping.requested ? notReached(tier, "the run was stopped") : await runTier(tier, run));
-    }
-    return results;
+function runLane(lane: Lane, run: Run): Promise<Result[]> {
+    const queue = lane.map((tier) => ({ name: tier.name, tier, files: tier.files?.() }));
+    return runQueue(queue, run);
 }
-
-const notReached = ({ name }: Tier, reason: string): Result => ({
-    ...NOTHING,
-    name,
-    milliseconds: 0,
-    notReached: reason,
-});

@@ -5,7 +5,7 @@ import * as path from "path";
 
 import { CHECKOUT } from "../support/paths";
 import type { Started } from "./processes";
-import type { Run } from "./run-tier";
+import type { Run } from "./queue";
 
 /** Tests get the CPU first, so that the gate still finishes within minutes. */
 const LATER = ["nice", "-n", "10"];

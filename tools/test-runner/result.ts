@@ -9,7 +9,7 @@ export interface Counts {
     passed: number;
     failed: number;
     skipped: number;
-    /** Each failed test, with the first line of its error. */
+    /** Each failed test with the first line of its error, and each error outside the tests. */
     failures: string[];
     /** The tests that took longest. */
     slowest: Timed[];
@@ -23,20 +23,16 @@ export interface Result extends Counts {
     milliseconds: number;
     /** Why this machine cannot run it. */
     unavailable?: string;
-    /** Why the run ended before this tier started. */
+    /** Why the run ended before this batch started. */
     notReached?: string;
-    /** An error outside the tests. It counts as a failure. */
-    problem?: string;
+    /** Whether it is the result of an earlier run. */
+    isStored?: boolean;
 }
 
 export const NOTHING: Counts = { passed: 0, failed: 0, skipped: 0, failures: [], slowest: [], files: {} };
 
-export function sumOf(all: Counts[]): Counts {
-    const total = (key: "passed" | "failed" | "skipped") => all.reduce((sum, counts) => sum + counts[key], 0);
-    return {
-        ...{ passed: total("passed"), failed: total("failed"), skipped: total("skipped") },
-        failures: all.flatMap(({ failures }) => failures),
-        slowest: all.flatMap(({ slowest }) => slowest),
-        files: Object.assign({}, ...all.map(({ files }) => files)) as Counts["files"],
-    };
+export const hasPassed = ({ passed, failed, skipped }: Counts): boolean => passed > 0 && failed + skipped === 0;
+
+export function notReached(name: string, reason: string): Result {
+    return { ...NOTHING, name, milliseconds: 0, notReached: reason };
 }

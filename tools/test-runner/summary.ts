@@ -1,9 +1,8 @@
-/** Prints the summary of a run: a table of the tiers, the failures, the slowest tests, and the totals. */
+/** Prints the summary of a run: a table of the batches, the failures, the slowest tests, and the totals. */
 import { say } from "../support/progress";
 import type { Result } from "./result";
 
 const SLOWEST = 10;
-const INDENT = " ".repeat(14);
 
 /**
  * Counts the failures of a run. With CI=true, anything skipped or unavailable is a failure. So is a tier in which no
@@ -27,15 +26,14 @@ const isEmpty = ({ unavailable, notReached, passed, failed }: Result, allowed: b
 export function summarize(results: Result[], milliseconds: number, chosen: boolean): number {
     const failed = failedOf(results, chosen);
     const passed = results.reduce((sum, result) => sum + result.passed, 0);
-    say(`\n${"tier".padEnd(INDENT.length)} tests`);
+    const width = Math.max(...results.map(({ name }) => name.length));
+    const row = (name: string, text: string) => say(`${name.padEnd(width)}  ${text}`);
+    say("");
     for (const result of results) {
-        const empty = isEmpty(result, chosen) ? " (nothing ran: a failure)" : "";
-        say(`${result.name.padEnd(INDENT.length)} ${outcome(result)}${empty}`);
-        for (const line of [...result.failures, ...(result.problem ? [result.problem] : [])]) {
-            say(`${INDENT} ${line}`);
-        }
+        row(result.name, describeResult(result) + (isEmpty(result, chosen) ? " (nothing ran: a failure)" : ""));
+        result.failures.forEach((failure) => row("", failure));
     }
-    say(`${"all".padEnd(INDENT.length)} ${counted(passed, failed, milliseconds)}`);
+    row("all", counted(passed, failed, milliseconds));
     const slowest = results
         .flatMap(({ name, slowest }) => slowest.map((each) => ({ name, ...each })))
         .sort((a, b) => b.milliseconds - a.milliseconds);
@@ -44,14 +42,18 @@ export function summarize(results: Result[], milliseconds: number, chosen: boole
         say(`${seconds(milliseconds)}  ${name}: ${title}`);
     });
     const [reason] = results.flatMap(({ notReached }) => notReached ?? []);
-    say(reason ? `\nSome tiers did not start: ${reason}.` : "");
+    say(reason ? `\nSome tests did not start: ${reason}.` : "");
     process.stdout.write(`${passed} passed, ${failed} failed\n`);
     return failed === 0 && !reason ? 0 : 1;
 }
 
-function outcome({ unavailable, notReached, passed, failed, skipped, milliseconds }: Result): string {
+export function describeResult(result: Result): string {
+    const { unavailable, notReached, isStored, passed, failed, skipped, milliseconds } = result;
     if (unavailable || notReached) {
         return `did not run: ${unavailable ?? notReached}`;
+    }
+    if (isStored) {
+        return `${passed} passed in an earlier run; --fresh runs them again`;
     }
     return `${counted(passed, failed, milliseconds)}${skipped > 0 ? `, ${skipped} SKIPPED` : ""}`;
 }

@@ -27,13 +27,16 @@ export interface Tier {
     tools?: string[];
     /** Absolute paths of its test files. A tier that is a single command has none. */
     files?(): string[];
-    /** How many processes share its files when the tier runs as a whole. Default: 1. */
-    processes?: number;
-    /** Its session starts a local cluster, which is worth reusing. */
-    hasCluster?: boolean;
     /** Why this machine cannot run it, or undefined. */
     unavailable(): string | undefined;
     open(request: Request): Session;
+}
+
+/** The work of one test process: a whole tier, or some of its files. */
+export interface Batch {
+    name: string;
+    tier: Tier;
+    files?: string[];
 }
 
 /** Tiers that run one after the other. */

@@ -96,7 +96,6 @@ export const scripts: Tier = {
     name: "scripts",
     tools: SCRIPTS,
     files: () => testsOf("scripts"),
-    processes: 2,
     unavailable: scriptsUnavailable,
     open: ({ grep }) => inSandbox(scriptsEnvironment, 900, grep),
 };
@@ -121,10 +120,10 @@ export const archive: Tier = {
         ),
 };
 
-/** The named files of tests/scripts. They run in one process, because the journey runs beside them. */
+/** The named files of tests/scripts. */
 export function coreScripts(names: string[]): Tier {
     const files = (): string[] => names.map((name) => testFile(`scripts/${name}`));
-    return { ...scripts, name: "core-scripts", files, processes: 1 };
+    return { ...scripts, name: "core-scripts", files };
 }
 
 /** A benchmark of tests/bench, in the sandbox of the script tests. */
@@ -237,7 +236,6 @@ function onCluster(name: string, { nodes, tools = [], extras, timeoutSeconds = 1
         name,
         tools: needed,
         files: () => testsOf(DIRECTORIES[name] ?? `e2e/${name}`),
-        hasCluster: true,
         unavailable: localClusterUnavailable,
         open: (request) => {
             const local = new TestCluster(name);

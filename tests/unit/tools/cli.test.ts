@@ -69,10 +69,14 @@ describe("the command line", () => {
 
     it("refuses what it would have to ignore, such as the value of an option that npm has consumed", () => {
         assert.throws(() => typed("down mine"), /too many arguments/);
-        assert.throws(() => typed("test all 1/2"), /too many arguments/);
+        assert.throws(() => typed("test all cluster/tls"), /too many arguments/);
         assert.throws(() => typed("test --grep tls all"), /put the options after all/);
         assert.throws(() => typed("down --stack prod"), /unknown option/);
-        assert.throws(() => typed("test --shard 1/2"), /unknown option/);
+        assert.throws(() => typed("test --jobs 2"), /unknown option/);
+        for (const jobs of ["", "0", "-1", "1.5", "many"]) {
+            assert.throws(() => typed(`test all --jobs=${jobs}`), /must be a whole number/, jobs);
+        }
+        assert.throws(() => typed("test all --file tls,"), /must be parts of paths/);
         assert.throws(() => typed("down --kind --context mine"), /cannot be used with/);
         assert.throws(() => typed("status --stack="), /--stack needs a name/);
     });

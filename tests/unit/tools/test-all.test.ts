@@ -6,7 +6,7 @@ import * as os from "os";
 import * as path from "path";
 
 import { CHECKOUT } from "../../../tools/support/paths";
-import type { Flags } from "../../../tools/test-runner/all/options";
+import type { Options } from "../../../tools/test-runner/all";
 import { releaseName, reserveName } from "../../../tools/test-runner/cluster-names";
 import { readResultKey, SWITCHES } from "../../../tools/test-runner/results/key";
 import { Results } from "../../../tools/test-runner/results/store";
@@ -20,7 +20,6 @@ const PROGRAM = `
     const [root, flags] = JSON.parse(process.env.ARGUMENTS);
     const tier = {
         name: "fake",
-        hasCluster: true,
         files: () => sourceFiles(root, "tests/fake").map((file) => root + "/" + file),
         unavailable: () => undefined,
         open: ({ grep }) => ({
@@ -63,7 +62,7 @@ describe("npm test -- all", function () {
 
     const writeTest = (name: string, text: string): void => write(`tests/fake/${name}.test.ts`, text);
 
-    function start(flags: Flags): Running {
+    function start(flags: Options): Running {
         const child = spawn(process.execPath, ["--require", "tsx/cjs", "--eval", PROGRAM], {
             cwd: CHECKOUT,
             env: { ...process.env, ARGUMENTS: JSON.stringify([root, flags]), CI: "", TEST_SECONDS: "" },
@@ -74,10 +73,10 @@ describe("npm test -- all", function () {
         return { output, status: new Promise((resolve) => child.once("close", resolve)), stop: () => child.kill() };
     }
 
-    async function run(flags: Flags = {}): Promise<{ status: number | null; last: string; stderr: string }> {
+    async function run(flags: Options = {}): Promise<Running["output"] & { status: number | null; last: string }> {
         const running = start(flags);
         const status = await running.status;
-        return { status, last: running.output.stdout.trimEnd().split("\n").pop()!, stderr: running.output.stderr };
+        return { status, last: running.output.stdout.trimEnd().split("\n").pop()!, ...running.output };
     }
 
     it("skips only files that passed completely, until --fresh", async () => {
@@ -86,11 +85,11 @@ describe("npm test -- all", function () {
         writeTest("partial", `${PASSES} it("is pending");`);
         const first = await run();
         assert.deepEqual([first.status, first.last], [1, "2 passed, 1 failed"]);
-        assert.match(first.stderr, /passed +tests\/fake\/good.test.ts \(\d+ s/);
+        assert.match(first.stderr, /^tests\/fake\/good.test.ts +1 passed, 0 failed +\d+ s/m);
         const second = await run();
         assert.deepEqual([second.status, second.last], [1, "2 passed, 1 failed"]);
-        assert.deepEqual(second.stderr.match(/skipped +\S+/g), ["skipped tests/fake/good.test.ts"]);
-        assert.match((await run({ fresh: true, file: "good" })).stderr, /passed +tests\/fake\/good/);
+        assert.deepEqual(second.stderr.match(/\S+(?= +1 passed in an earlier run)/g), ["tests/fake/good.test.ts"]);
+        assert.match((await run({ fresh: true, file: ["good"] })).stderr, /good.test.ts: begins/);
     });
 
     it("does not record a file of which --grep ran a part", async () => {
@@ -99,24 +98,26 @@ describe("npm test -- all", function () {
         assert.equal((await run()).last, "2 passed, 0 failed");
     });
 
-    it("records files and prints failures while their shared process is still running", async () => {
+    it("runs the files of the shared stack in one process, prints a failure at once, and resumes after a stop", async () => {
+        writeTest("0-alone", PASSES);
         writeTest("a", `${SHARED} describe("a", () => it("shares", () => { globalThis.stack = 1 }));`);
-        const fails = 'it("fails", () => { throw new Error("one\\nstack is " + globalThis.stack) })';
+        const fails = 'it("fails", () => { throw new Error("stack is " + globalThis.stack) })';
         writeTest("b", `${SHARED} describe("b", () => { ${fails}; it("hangs", () => new Promise(() => {})) });`);
-        const running = start({});
+        const running = start({ jobs: 2 });
         try {
-            await waitFor("the failure", () => running.output.stderr.includes("stack is"));
-            assert.match(running.output.stderr, /stack is 1/);
+            await waitFor("the other file", () => running.output.stderr.includes("0-alone.test.ts: 1 passed"));
+            await waitFor("the failure", () => running.output.stdout.includes("stack is"));
+            assert.match(running.output.stdout, /stack is 1/);
             assert.equal(fs.readdirSync(path.join(root, "dist/test-results")).length, 1);
         } finally {
             running.stop();
         }
         assert.equal(await running.status, 1);
-        assert.match(running.output.stderr, /session closed/);
+        assert.equal(running.output.stderr.match(/session closed/g)?.length, 2);
         writeTest("b", SHARED + PASSES);
         const resumed = await run();
-        assert.deepEqual([resumed.status, resumed.last], [0, "2 passed, 0 failed"]);
-        assert.match(resumed.stderr, /skipped +tests\/fake\/a.test.ts/);
+        assert.deepEqual([resumed.status, resumed.last], [0, "3 passed, 0 failed"]);
+        assert.match(resumed.stderr, /0-alone.test.ts +1 passed in an earlier run/);
     });
 
     it("fails files that do not load, have no tests or fail a root hook, and replaces the session after a failure", async () => {
@@ -124,11 +125,12 @@ describe("npm test -- all", function () {
         writeTest("b-empty", "");
         writeTest("c-good", PASSES);
         writeTest("d-hook", `${PASSES} after(() => { throw new Error("leak") });`);
-        const { status, last, stderr } = await run({ jobs: "1" });
+        const { status, last, stdout, stderr } = await run({ jobs: 1 });
         assert.deepEqual([status, last], [1, "2 passed, 3 failed"]);
-        assert.match(stderr, /cannot load/);
-        const steps = stderr.match(/(?<=\] )\w+|session closed/g);
-        assert.deepEqual(steps, ["FAILED", "session closed", "FAILED", "passed", "FAILED", "session closed"]);
+        assert.match(stdout, /cannot load/);
+        assert.match(stderr, /b-empty.test.ts .*nothing ran: a failure/);
+        const steps = stderr.match(/[\w-]+(?=\.test\.ts: begins)|session closed/g);
+        assert.deepEqual(steps, ["a-broken", "session closed", "b-empty", "c-good", "d-hook", "session closed"]);
         assert.equal(fs.readdirSync(path.join(root, "dist/test-results")).length, 1);
     });
 

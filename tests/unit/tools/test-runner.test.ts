@@ -75,11 +75,9 @@ describe("the test runner", () => {
         assert.equal(out, "2 passed, 1 failed\n");
     });
 
-    it("lists the failures of all of a tier's processes at the end", async () => {
-        const runs = [run(1, ["a: is wrong"]), run(1, ["b: is late", "c: is gone"])];
-        const parts = { prepare: async () => runs.shift()!, files: () => [__filename, __dirname], processes: 2 };
-        const { out, said } = await runOf(after(tier("one", [], parts)));
-        assert.equal(out, "4 passed, 3 failed\n");
+    it("lists the failures at the end", async () => {
+        const { out, said } = await runOf(after(running("one", 1, ["a: is wrong", "b: is late", "c: is gone"])));
+        assert.equal(out, "2 passed, 3 failed\n");
         assert.match(said, /3 failed +\d+ s\n +a: is wrong\n +b: is late\n +c: is gone\n/);
     });
 
@@ -87,7 +85,7 @@ describe("the test runner", () => {
         const files = () => [__filename, path.join(__dirname, "../../unit/gone.test.ts")];
         const { out, said } = await runOf(after(tier("one", [], { files })));
         assert.equal(out, "2 passed, 1 failed\n");
-        assert.match(said, /test files are missing: tests\/unit\/gone\.test\.ts/);
+        assert.match(said, /a test file is missing: tests\/unit\/gone\.test\.ts/);
     });
 
     it("fails a tier without files and does not set it up", async () => {
@@ -119,7 +117,7 @@ describe("the test runner", () => {
         assert.equal(failed.result, 1);
         assert.equal(failed.out, "4 passed, 1 failed\n");
         assert.match(failed.said, /^slow +did not run: the gate has failed$/m);
-        assert.match(failed.said, /Some tiers did not start: the gate has failed\./);
+        assert.match(failed.said, /Some tests did not start: the gate has failed\./);
         assert.deepEqual(cleaned, []);
 
         const passed = await runOf({ gate: [[running("quick")]], rest });
