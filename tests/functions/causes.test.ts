@@ -16,7 +16,7 @@ describe("the cause reported for a pod", () => {
     const probe = (text: string, kind = "Readiness") => `5 Pod set-0 u0 Unhealthy "${kind} probe failed: ${text}"`;
 
     it("is empty while the pod is terminating", () => {
-        assert.equal(causeOf("Going yes", probe("REFUSED: not ours")), "");
+        assert.equal(causeOf("Going yes", probe("not ours\\nreason-code: refused-other-cluster")), "");
     });
 
     it("is a failed image pull rather than the probe output", () => {
@@ -41,14 +41,17 @@ describe("the cause reported for a pod", () => {
     });
 
     it("is only the refusal when the pod refuses its volume", () => {
-        assert.match(causeOf("False yes", probe("REFUSED: not ours")), /^0 foreign final REFUSED: .*next step$/);
+        assert.match(
+            causeOf("False yes", probe("not ours\\nreason-code: refused-other-cluster")),
+            /^0 foreign final REFUSED: .*next step$/,
+        );
         assert.match(
             causeOf("False yes", probe("joining"), { report: "foreign abc" }),
             /^0 foreign final .*destroyed stack.*next step\.$/,
         );
     });
 
-    it("goes by the reason code, and by the sentence only for a pod that reports none", () => {
+    it("goes by the reason code, and never by the sentence", () => {
         const coded = (text: string, code: string) =>
             causeOf("False yes", probe(`${text}\\nreason-code: ${code}\\n`), { code: "etcd_http_get() { return 1; }" });
         assert.equal(coded("not ours", "refused-clone"), "0 foreign final not ours");
@@ -57,7 +60,7 @@ describe("the cause reported for a pod", () => {
         assert.equal(coded("too big", "crash-memory"), "0 crash final too big");
         assert.equal(
             causeOf("False yes", probe("WAITING to join: no voter")),
-            "0 empty wait WAITING to join: no voter",
+            "0 member wait WAITING to join: no voter",
         );
     });
 

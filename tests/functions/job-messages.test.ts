@@ -146,10 +146,10 @@ describe("the diagnosis of a pod that is not Ready", () => {
         const pod = `${POD} yes`;
         assert.equal(cause({ events: probeEvents("WAITING to join"), pod }), "0 member wait WAITING to join ");
         assert.match(
-            cause({ events: probeEvents("REFUSED: the volume of set-0"), pod }),
+            cause({ events: probeEvents("not ours reason-code: refused-other-cluster"), pod }),
             /^0 foreign final REFUSED: its volume/,
         );
-        assert.equal(cause({ events: probeEvents("REFUSED: the volume of set-0", "before"), pod }), "");
+        assert.equal(cause({ events: probeEvents("not ours reason-code: refused-other-cluster", "before"), pod }), "");
         const reports = ["member-0 foreign abc"];
         assert.match(cause({ pod, clusterState: reports }), /^0 foreign final REFUSED: .*destroyed stack/);
         assert.equal(

@@ -15,9 +15,10 @@ const members = scriptNames()
     .filter((name) => name.startsWith("member/"))
     .map(textOf)
     .join("\n");
-const calls = [
-    ...members.matchAll(/(?:log_reason|cluster_state_await) (?:["']([\w$-]+)[^"']*["']|(\S+)) ["'](.*)/g),
-].map(([, quoted, plain, sentence]) => ({ code: (quoted ?? plain)!, sentence: sentence! }));
+const codes = Array.from(
+    members.matchAll(/(?:log_reason|cluster_state_await) (?:["']([\w$-]+)[^"']*["']|(\S+)) ["']/g),
+    ([, quoted, plain]) => (quoted ?? plain)!,
+);
 
 const findingFor = (status: string) =>
     diagnose(view([member(0), member(1), member(2, { hasQuorum: false, status })]), [])[0]!;
@@ -26,7 +27,7 @@ describe("reason codes", () => {
     it("come with every status of a member, and are those that the command knows", () => {
         assert.doesNotMatch(members, /log_status/);
         const causes = /crash_cause STATUS: prints (.*?)\./.exec(members)![1]!.split(/, | or /);
-        const reported = calls.flatMap(({ code }) => causes.map((cause) => code.replace("$cause", cause)));
+        const reported = codes.flatMap((code) => causes.map((cause) => code.replace("$cause", cause)));
         const written = Array.from(members.matchAll(/'reason-code: ([\w-]+)'/g), ([, code]) => code);
         assert.deepEqual([...new Set([...reported, ...written, "wait-other"])].sort(), [...POD_CODES].sort());
     });
@@ -51,21 +52,13 @@ describe("reason codes", () => {
         });
     });
 
-    it("are the same in the Jobs and the command for a sentence without a code", () => {
-        const sentences = calls.map(({ sentence }) => sentence.replaceAll(/\$\w+/g, "3"));
-        const { out } = new Shell(["rollout/rollout"])
-            .has("state/sentences", sentences.join("\n"))
-            .run(`while IFS= read -r line; do echo "=$(reason_code "$line")"; done <"$STATE_DIR/sentences"`);
-        assert.deepEqual(
-            out.map((line) => line.slice(1) || "other"),
-            sentences.map((sentence) => parseReason(sentence).code),
-        );
+    it("reach the Jobs without their field, and are never guessed from a sentence", () => {
+        const codeOf = (status: string) => new Shell(["rollout/rollout"]).run(`reason_code '${status}'`).out;
+        assert.deepEqual(codeOf("for people reason-code: unready-unknown-user user=a b"), ["unready-unknown-user"]);
+        assert.deepEqual(codeOf("CRASHED: the volume is full"), []);
     });
 
     it("do not advise waiting for a recovery from an ordinal without data", () => {
-        const sentence = "WAITING: a recovery from the data of db-2 was requested, but it has no data";
-        for (const status of [sentence, "text\nreason-code: wait-recovery-without-data"]) {
-            assert.match(findingFor(status).next, /recoverFrom 0 && pulumi up/);
-        }
+        assert.match(findingFor("text\nreason-code: wait-recovery-without-data").next, /recoverFrom 0 && pulumi up/);
     });
 });

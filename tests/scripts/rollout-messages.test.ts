@@ -114,7 +114,13 @@ describe("the rollout reports what it waits for", () => {
         await begin();
         await warns(/is not Ready \(MountVolume\.SetUp failed for volume "tls": no "tls"\)/);
         await pods.condition(0, "False", "unready");
-        await warn("Pod", name, "Unhealthy", "Readiness probe failed: REFUSED: the volume is another's\n", uid);
+        await warn(
+            "Pod",
+            name,
+            "Unhealthy",
+            "Readiness probe failed: not ours\nreason-code: refused-other-cluster\n",
+            uid,
+        );
         await warns(/is not Ready \(REFUSED: its volume holds data of another cluster.*\)/);
         await ends(/^gave up: pod \S+-0: REFUSED: its volume holds data of another cluster/);
         await pods.condition(0, "False", "ErrImagePull", false);

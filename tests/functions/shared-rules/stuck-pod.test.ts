@@ -39,7 +39,7 @@ const CASES: [Evidence, string, Code][] = [
     [{ refusal: "is forbidden: exceeded quota" }, "admission", "pod-refused"],
     [crashed("OOMKilled", ""), "crash", "crash-memory"],
     [crashed("Error", "a sentence\nreason-code: crash-flag\n"), "crash", "crash-flag"],
-    [crashed("Error", "CRASHED: the volume is full"), "crash", "crash-disk"],
+    [crashed("Error", "CRASHED: the volume is full\nreason-code: crash-disk"), "crash", "crash-disk"],
 ];
 
 function kindInJob({ waiting, ended, unschedulable, refusal }: Evidence): string | undefined {

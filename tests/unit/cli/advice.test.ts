@@ -214,7 +214,9 @@ describe("a member that stays down", () => {
 
     it("is waited for while it makes progress", () => {
         const joining = (statusSeconds: number) =>
-            beside(downFor(60, member(2, { hasQuorum: false, status: "joining", statusSeconds })));
+            beside(
+                downFor(60, member(2, { hasQuorum: false, status: "joining\nreason-code: starting", statusSeconds })),
+            );
         assert.deepEqual([first(joining(10)).id, first(joining(400)).id], ["starting", "member-stuck"]);
     });
 
@@ -277,7 +279,12 @@ describe("a member that stays down", () => {
         assert.match(first(pending(6), earlier).problem, /cause is unknown/);
         const stopped = downFor(
             1,
-            member(2, { hasQuorum: false, metrics: undefined, wasUp: true, status: "member a2 is up" }),
+            member(2, {
+                hasQuorum: false,
+                metrics: undefined,
+                wasUp: true,
+                status: "member a2 is up\nreason-code: starting",
+            }),
         );
         stopped.pod!.status!.containerStatuses![0]!.lastState = {
             terminated: { exitCode: 137, reason: "OOMKilled", finishedAt: ago(90) },

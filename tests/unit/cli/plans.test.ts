@@ -184,7 +184,11 @@ describe("the replacement of a member", () => {
 
 describe("a recovery while members with data have crashed", () => {
     const crashed = (n: number) =>
-        member(n, { hasQuorum: false, metrics: undefined, status: "CRASHED: etcd was killed (exit 137)" });
+        member(n, {
+            hasQuorum: false,
+            metrics: undefined,
+            status: "CRASHED: etcd was killed\nreason-code: crash-memory",
+        });
     const reading = supported([crashed(0), crashed(1), member(2, LEADERLESS)]);
 
     it("names their repair, and warns of their writes if the user insists", () => {
