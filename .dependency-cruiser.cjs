@@ -31,6 +31,7 @@ module.exports = {
             ["update"],
             ["resources"],
             ["settings"],
+            ["contract"],
             ["names", "util"],
         ]),
         ...layers(`${COMPONENT}update/`, [

@@ -6,8 +6,11 @@ import type { ArchiveState, View } from "../cluster/view";
 import { formatAge, printable, table } from "../terminal/output";
 import { findArchiver, inArchiver, isContinuous } from "./archiver";
 
-/** Fetches the archiver's status. Undefined without continuous backups. */
+/** Fetches the archiver's status. Undefined without continuous backups, and for another contract version. */
 export async function readArchive(view: View): Promise<ArchiveState | undefined> {
+    if (view.otherVersion) {
+        return undefined;
+    }
     const pod = findArchiver(view);
     if (!pod) {
         return isContinuous(view) ? { silence: "the archiver is not running" } : undefined;

@@ -11,7 +11,6 @@ import type { V1ConfigMap, V1Job, V1OwnerReference, KubernetesObject } from "@ku
 import { labelsOf, RECOVER_FROM } from "../../components/etcd-cluster/for-cli";
 import { printable } from "../terminal/output";
 import { inheritedAnnotations } from "./annotations";
-import { expiresRequests } from "./versions";
 import { clusterTime, findObject, jobEndCondition, type View } from "./view";
 
 export interface Request {
@@ -93,9 +92,8 @@ export const describeRequest = (request: Request): string =>
 export async function createRequest(view: View, request: Request): Promise<void> {
     const pulumis = pulumiRequestMap(view)!;
     const supersedes = pulumis.metadata?.annotations?.[RECOVER_FROM] ?? "";
-    // Pods of earlier versions ignore the expiry, so their request gets none and stays visible as pending.
-    const expiry = expiresRequests(view) && { expires: String(clusterTime(view)! + EXPIRY_SECONDS) };
-    await write(view, { ...request, ...expiry, supersedes, "valid-for": pulumis.metadata!.resourceVersion! });
+    const expires = String(clusterTime(view)! + EXPIRY_SECONDS);
+    await write(view, { ...request, expires, supersedes, "valid-for": pulumis.metadata!.resourceVersion! });
 }
 
 export async function withdraw(view: View, { request }: Request): Promise<void> {

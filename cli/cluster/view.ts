@@ -2,10 +2,11 @@
 import type * as k8s from "@kubernetes/client-node";
 
 import type { ArchiveStatus } from "../../archiver/protocol";
-import { CONTAINER, ordinalsOf, PVC_TEMPLATE } from "../../components/etcd-cluster/for-cli";
+import { defragmentationLabelsOf, CONTAINER, ordinalsOf, PVC_TEMPLATE } from "../../components/etcd-cluster/for-cli";
 import { NoCluster, UsageError } from "../terminal/errors";
 import { printable } from "../terminal/output";
 import type { Cluster } from "./cluster";
+import { findOtherVersion, hasOwnVersion, refuseOtherVersion, type OtherVersion } from "./contract-version";
 import { extractError } from "./kubectl";
 import { readMembership, type Membership } from "./membership";
 import { askOldMembers, type OldMember } from "./old-members";
@@ -47,6 +48,8 @@ export interface View {
     pendingChange?: PendingChange;
     /** Why `membership` could not be read. */
     problem?: string;
+    /** Only `readViewOfAnyVersion` sets this. Pods of that version are not asked, so they have no report. */
+    otherVersion?: OtherVersion;
     /** The archiver's state. Only `status` and `doctor` fetch it. */
     archive?: ArchiveState;
 }
@@ -82,9 +85,40 @@ export const findPvc = (view: Objects, ordinal: number): k8s.V1PersistentVolumeC
 export const podsOfJob = ({ objects }: View, job?: string): k8s.V1Pod[] =>
     (objects as k8s.V1Pod[]).filter(({ kind, metadata }) => kind === "Pod" && metadata?.labels?.["job-name"] === job);
 
+/** The objects that hold a member, or that may disrupt one now. The other pods' versions matter only to their callers. */
+function memberWorkloads({ cluster: { name, names }, objects }: Objects): k8s.KubernetesObject[] {
+    const pods = ordinalsOf().map((ordinal) => `${name}-${ordinal}`);
+    const disrupts = (job: k8s.V1Job) =>
+        !jobEndCondition(job) &&
+        (job.metadata?.name === names.rollout || job.metadata?.labels?.app === defragmentationLabelsOf(name).app);
+    return objects.filter(
+        (each) =>
+            (each.kind === "StatefulSet" && each.metadata?.name === name) ||
+            (each.kind === "Pod" && pods.includes(each.metadata!.name!)) ||
+            (each.kind === "Job" && disrupts(each)),
+    );
+}
+
+/** Refuses a cluster of another contract version. The default kinds suit a command that needs no view, nor its permissions. */
+export async function readObjects(cluster: Cluster, kinds = "jobs,pods"): Promise<Objects> {
+    const found = await listObjects(cluster, kinds);
+    refuseOtherVersion(memberWorkloads(found));
+    return found;
+}
+
+async function listObjects(cluster: Cluster, kinds: string): Promise<Objects> {
+    return { cluster, objects: await cluster.list(kinds, `--selector=k8s-app=${cluster.name}`) };
+}
+
+export const readView = async (cluster: Cluster): Promise<View> => observe(await readObjects(cluster, KINDS), false);
+
 /** With `hurried`, gives up on a pod that takes much longer than the first one with a quorum. Such a view is only for display. */
-export async function readView(cluster: Cluster, hurried = false): Promise<View> {
-    const objects = await cluster.list<k8s.KubernetesObject>(KINDS, `--selector=k8s-app=${cluster.name}`);
+export async function readViewOfAnyVersion(cluster: Cluster, hurried = false): Promise<View> {
+    const found = await listObjects(cluster, KINDS);
+    return { ...(await observe(found, hurried)), otherVersion: findOtherVersion(memberWorkloads(found)) };
+}
+
+async function observe({ cluster, objects }: Objects, hurried: boolean): Promise<View> {
     if (objects.length === 0) {
         throw new NoCluster(`namespace ${cluster.namespace} has no etcd cluster named ${cluster.name}`);
     }
@@ -148,7 +182,8 @@ async function askMembers(cluster: Cluster, members: Member[], hurried: boolean)
             timer ??= setTimeout(() => stragglers.abort(), Math.max(HURRIED_MS, 2 * (performance.now() - began)));
         }
     };
-    await Promise.all(members.filter((member) => etcdContainerStatus(member)?.state?.running).map(ask));
+    const running = members.filter((member) => etcdContainerStatus(member)?.state?.running);
+    await Promise.all(running.filter(({ pod }) => hasOwnVersion(pod!)).map(ask));
     clearTimeout(timer);
     const forbidden = members.find(({ execError }) => /forbidden/i.test(execError ?? ""));
     if (forbidden) {
@@ -159,6 +194,10 @@ async function askMembers(cluster: Cluster, members: Member[], hurried: boolean)
 
 export const etcdContainerStatus = ({ pod }: Member): k8s.V1ContainerStatus | undefined =>
     pod?.status?.containerStatuses?.find(({ name }) => name === CONTAINER);
+
+/** Whether the member's container runs, but has another contract version. */
+export const isUnasked = (member: Member): boolean =>
+    etcdContainerStatus(member)?.state?.running !== undefined && !member.report && member.execError === undefined;
 
 /** The etcd container in the StatefulSet's template. */
 export const etcdTemplate = ({ statefulSet }: View): k8s.V1Container | undefined =>
@@ -247,6 +286,9 @@ export function memberReason(member: Member): Reason {
     }
     if (execError !== undefined) {
         return { code: "silent", text: `the pod on node ${pod.spec?.nodeName} does not answer: ${execError}` };
+    }
+    if (isUnasked(member)) {
+        return { code: "other", text: `the pod is ${member.isReady ? "Ready" : "not Ready"}` };
     }
     const obstacle = findObstacle(pod);
     if (obstacle) {

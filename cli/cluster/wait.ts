@@ -1,6 +1,7 @@
 /** Waits for a state of the cluster, and reports what the members are doing meanwhile. */
 import { setTimeout as sleep } from "timers/promises";
 
+import { afterFirstChange, Refusal } from "../terminal/errors";
 import { log, logOnce } from "../terminal/output";
 import type { Step } from "../terminal/plan";
 import type { Cluster } from "./cluster";
@@ -23,7 +24,10 @@ export async function awaitView(
     const report = logOnce();
     const end = performance.now() + LIMIT_MINUTES * 60_000;
     while (performance.now() < end) {
-        const view = await readView(cluster).catch((error: Error) => report(error.message));
+        const view = await readView(cluster).catch((error: Error) =>
+            // An update has changed the cluster's version meanwhile, so waiting cannot help.
+            error instanceof Refusal ? afterFirstChange()(error) : report(error.message),
+        );
         if (view && (await isDone(view))) {
             return view;
         }

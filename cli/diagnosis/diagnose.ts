@@ -14,6 +14,7 @@ import { alarms, quotaLow } from "./database";
 import { SAFE, type Finding, type Found } from "./finding";
 import { explainMember } from "./members";
 import { oldMemberDown, withOldVoters } from "./old-members";
+import { explainOtherVersion } from "./other-version";
 import { quorumOnOneNode } from "./placement";
 import { explainQuorum } from "./quorum";
 import { wrongPassword } from "./root-password";
@@ -37,6 +38,9 @@ const isFinding = (found: Found): found is Finding => found !== false && found !
 
 /** The findings that can block another repair. */
 export function faults(view: View, warnings: CoreV1Event[], now: Date): Finding[] {
+    if (view.otherVersion) {
+        return explainOtherVersion(view, view.otherVersion, warnings);
+    }
     const down = view.members.filter(
         (member) =>
             !isHealthy(member) &&
@@ -70,6 +74,9 @@ export function faults(view: View, warnings: CoreV1Event[], now: Date): Finding[
 
 /** The findings whose repairs need healthy members. */
 export function risks(view: View, warnings: CoreV1Event[], now: Date): Finding[] {
+    if (view.otherVersion) {
+        return [...missingObjects(view), ...jobs(view, warnings)].filter(isFinding);
+    }
     const all: Found[] = [
         expiredElsewhere(view, now),
         staleLogins(view),

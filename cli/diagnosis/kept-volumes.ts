@@ -9,7 +9,6 @@ import {
     selectorOf,
 } from "../../components/etcd-cluster/for-cli";
 import { quorumSurvives } from "../cluster/evidence";
-import { keepsVolumes } from "../cluster/versions";
 import { findPvc, memberReason, type Member, type View } from "../cluster/view";
 import { UNCHANGED, type Advice } from "./finding";
 
@@ -51,15 +50,14 @@ export function otherCluster(view: View, member: Member): Advice {
         "pulumi up",
     ];
     const advice = [
-        !keepsVolumes(view) && "Upgrade the Pulumi program to the version of this command first.",
         `To delete the data for good and start empty: ${startEmpty.join(" && ")}`,
         "The next step keeps the data, and gives root this stack's password.",
     ];
-    return { ...common, advice: advice.filter(Boolean).join("\n"), next: keepCommand(pvcs) };
+    return { ...common, advice: advice.join("\n"), next: keepCommand(pvcs) };
 }
 
 /** A stack with the token of a destroyed one accepts its volumes, but may have another password; see auth_may_inherit. */
 export const keptPassword = (view: View): string | undefined =>
-    keepsVolumes(view) && !view.state?.["rolled-out"]
+    !view.state?.["rolled-out"]
         ? `If the volumes are those of a destroyed stack, you need no password. Run: ${keepCommand(allPvcs(view))}`
         : undefined;

@@ -2,7 +2,6 @@
 import { findArchiver } from "../backups/archiver";
 import { describeResults } from "../backups/results";
 import { parseReason } from "../cluster/reason";
-import { takesRequests } from "../cluster/versions";
 import { isFenced, findObject, type Member, type View } from "../cluster/view";
 import type { Finding } from "./finding";
 
@@ -36,9 +35,7 @@ export function explainQuorum(view: View): Finding {
             id: "quorum-lost",
             problem: `No quorum: ${lost.length} of ${members.length} volumes are empty or corrupt. ${indexes.join("; ")}.`,
             data: "Writes that the surviving member had not received are lost. Do not delete its volume.",
-            next: takesRequests(view)
-                ? cluster.command("recover")
-                : `pulumi config rm recoverSnapshot && pulumi config set recoverFrom ${survivors[0].ordinal} && pulumi up`,
+            next: cluster.command("recover"),
             manual: "docs/disaster-recovery.md, 'Quorum lost'",
         };
     }
@@ -70,9 +67,7 @@ function allVolumesLost(view: View): Finding {
         ? {
               ...found,
               data: `The writes since the newest backup are lost; ${describeResults(results.data ?? {}).split("\n")[0]}.`,
-              next: takesRequests(view)
-                  ? view.cluster.command("restore backup:latest")
-                  : "pulumi config set recoverFrom 0 && pulumi config set recoverSnapshot backup:latest && pulumi up",
+              next: view.cluster.command("restore backup:latest"),
               manual: "docs/disaster-recovery.md, 'Restore a backup'",
           }
         : {

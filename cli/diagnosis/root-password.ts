@@ -1,6 +1,5 @@
 /** The advice when etcd rejects the root password in the Secret. */
 import { DATA_ROOT } from "../cluster/pod-report";
-import { resetsPasswords } from "../cluster/versions";
 import { joinedUrls, type View } from "../cluster/view";
 import { SAFE, type Advice } from "./finding";
 import { keptPassword } from "./kept-volumes";
@@ -30,7 +29,7 @@ export function wrongPassword(view: View): Advice {
 function resetCommand(view: View): { effect: string; command: string } | undefined {
     const voters = view.members.filter(({ report }) => report?.hasQuorum);
     const member = voters.find(({ isReady }) => !isReady) ?? voters[0];
-    if (!member || !resetsPasswords(view) || joinedUrls(view).length > 0) {
+    if (!member || joinedUrls(view).length > 0) {
         return undefined;
     }
     return {

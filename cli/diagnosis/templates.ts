@@ -1,15 +1,13 @@
 /** Finds the suspended Jobs that a restore lacks. They look unfinished, so cleanup tools delete them. */
 import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import { isContinuous } from "../backups/archiver";
-import { takesRequests } from "../cluster/versions";
 import { findObject, type View } from "../cluster/view";
 import { Refusal } from "../terminal/errors";
 import type { Found } from "./finding";
 
 export function missingTemplates(view: View): Found {
     const { backup, backupList, restoreTemplate, safetyTemplate, replayTemplate } = view.cluster.names;
-    // Programs from before recovery requests published no templates.
-    if (!findObject(view, "ConfigMap", backup) || !takesRequests(view)) {
+    if (!findObject(view, "ConfigMap", backup)) {
         return undefined;
     }
     const needed = [backupList, restoreTemplate, safetyTemplate, ...(isContinuous(view) ? [replayTemplate] : [])];

@@ -3,6 +3,7 @@ import type { V1Job, V1Secret } from "@kubernetes/client-node";
 
 import { PUBLISHED_SETTINGS, REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../cluster/cluster";
+import { refuseOtherVersion } from "../cluster/contract-version";
 import { jobEndCondition } from "../cluster/view";
 import { Refusal } from "../terminal/errors";
 import type { Settings } from "./procedure";
@@ -13,22 +14,20 @@ export async function readAppliedSettings(cluster: Cluster): Promise<Settings> {
     if (!job) {
         throw new Refusal(`the Job ${rollout}, which records the settings, does not exist. Run: ${REFRESHING_UPDATE}`);
     }
-    const text = job.metadata?.annotations?.[PUBLISHED_SETTINGS];
-    if (text === undefined) {
-        throw new Refusal(
-            "this command needs an upgrade of the cluster's Pulumi program. Run pulumi up with this version.",
-        );
-    }
+    refuseOtherVersion([job]);
     if (jobEndCondition(job)?.type !== "Complete") {
         throw new Refusal("the last pulumi up is still running, or has failed. Finish or revert it first.");
     }
     const { previous } = await readPasswords(cluster, rootPasswordSecret);
-    return { ...(JSON.parse(text) as Settings), isRotating: previous !== undefined };
+    return {
+        ...(JSON.parse(job.metadata!.annotations![PUBLISHED_SETTINGS]!) as Settings),
+        isRotating: previous !== undefined,
+    };
 }
 
 /**
  * The settings that a paused procedure recorded, with the current values of the settings that depend on the TLS mode. The user may
- * have changed those during the pause, and a record of version 0.3.0 lacks them.
+ * have changed those during the pause.
  */
 export async function readResumedSettings(cluster: Cluster, recorded: Settings): Promise<Settings> {
     const job = await cluster.get<V1Job>("job", cluster.names.rollout);

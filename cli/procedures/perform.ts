@@ -1,5 +1,6 @@
 /** `rotate` and `migrate`: runs a procedure on the stack, or prints its next step for a program without `etcdStack`. */
 import type { Cluster } from "../cluster/cluster";
+import { readObjects } from "../cluster/view";
 import { connectAndVerify, selectCluster } from "../stack/connect";
 import { locateInState, openStack, seemsConfigured } from "../stack/location";
 import { requireProviderCluster } from "../stack/provider";
@@ -33,11 +34,12 @@ export async function perform(procedure: Procedure, options: ProcedureOptions): 
     return performOn(await selectForProcedure(options), procedure, options);
 }
 
-export function performOn(
+export async function performOn(
     { cluster, stack }: Selected,
     procedure: Procedure,
     options: ProcedureOptions,
 ): Promise<number> {
+    await cluster.adaptErrors(readObjects(cluster));
     // Another stack may be selected when the user continues after a pause.
     const stackName = options.stack ?? stack?.name;
     const flags = [...(stackName ? ["--stack", stackName] : []), ...(options.print ? ["--print"] : [])];

@@ -13,7 +13,6 @@ import {
     type Request,
 } from "../cluster/recovery-request";
 import { refusal } from "../cluster/refusals";
-import { takesRequests } from "../cluster/versions";
 import { findObject, memberAt, memberReason, type Member, type View } from "../cluster/view";
 import { volumeDeletion } from "../cluster/wait";
 import { otherCluster } from "../diagnosis/kept-volumes";
@@ -44,14 +43,9 @@ export function hasQuorum(view: View): boolean {
     return answer;
 }
 
-export function refuseUnlessSupported(view: View, manual: string): void {
+export function refuseMissingObjects(view: View): void {
     if (!view.statefulSet || !view.state || !findObject(view, "ConfigMap", view.cluster.names.recoveryRequest)) {
         throw new Refusal("the StatefulSet or one of its ConfigMaps does not exist.", REFRESHING_UPDATE);
-    }
-    if (!takesRequests(view)) {
-        throw new Refusal(
-            `this command needs an upgrade of the cluster's Pulumi program. Until then, use the config keys: see ${manual}.`,
-        );
     }
 }
 

@@ -28,8 +28,6 @@ export const PUBLISHED_SETTINGS = "etcd-cluster/settings";
 export const STAMP = "etcd-cluster/stamped-generation";
 /** The desired volume size after a resize. The scripts in scripts/lib/ read this annotation by name. */
 export const STORAGE_SIZE = "etcd-cluster/storage-size";
-/** The annotation of a scripts ConfigMap from which `etcd-cluster` learns what the pods can do; see cli/cluster/versions.ts. */
-export const SCRIPTS_VERSION = "etcd-cluster/scripts-version";
 /** The StatefulSet's annotation with the URN of its component; see update/preflight/owner.ts. */
 export const OWNER = "etcd-cluster/owner";
 /** Matches the prefix of an annotation that instructs Pulumi, or that the program keeps its own records in. */

@@ -6,7 +6,7 @@ import { findArchiver, isContinuous, listWindows } from "../../backups/archiver"
 import { readListing } from "../../backups/listing";
 import { parseBackups, backupTable } from "../../backups/table";
 import type { Cluster } from "../../cluster/cluster";
-import type { Objects } from "../../cluster/view";
+import { readObjects } from "../../cluster/view";
 import { add } from "../../command-line";
 import { EXIT } from "../../terminal/errors";
 import { print, log, type OutputOptions } from "../../terminal/output";
@@ -25,6 +25,7 @@ export function addBackup(program: Command): void {
 }
 
 async function backUpNow(cluster: Cluster, options: OutputOptions): Promise<number> {
+    await readObjects(cluster);
     const { job, failure } = await runBackup(cluster);
     log(
         failure
@@ -38,8 +39,7 @@ async function backUpNow(cluster: Cluster, options: OutputOptions): Promise<numb
 }
 
 async function listBackups(cluster: Cluster, options: OutputOptions & { windows?: boolean }): Promise<number> {
-    // Lists only the kinds that the listing needs anyway, so that the command takes no further permission.
-    const view: Objects = { cluster, objects: await cluster.list("jobs,pods", `--selector=k8s-app=${cluster.name}`) };
+    const view = await readObjects(cluster);
     if (options.windows) {
         const windows = await listWindows(view);
         print(options, windows, windowTable(windows));

@@ -9,7 +9,7 @@ import { InvalidArgumentError, type Command } from "commander";
 import type { Cluster } from "../../cluster/cluster";
 import { Forward } from "../../cluster/forward";
 import { waitForExit, succeeding } from "../../cluster/kubectl";
-import { readView, memberVariable } from "../../cluster/view";
+import { readViewOfAnyVersion, memberVariable } from "../../cluster/view";
 import { add } from "../../command-line";
 import { EXIT } from "../../terminal/errors";
 import { print, quoted, log, type OutputOptions } from "../../terminal/output";
@@ -45,7 +45,7 @@ async function connect(
     options: OutputOptions & { port?: number },
     program: string[],
 ): Promise<number> {
-    const view = await readView(cluster, true);
+    const view = await readViewOfAnyVersion(cluster, true);
     const { name } = bestMember(view);
     const login = await succeeding(cluster.shell(name, READ_LOGIN), `read the login in ${name}`);
     const [scheme, password, ...ca] = login.split("\n");
@@ -53,7 +53,7 @@ async function connect(
         log("This cluster requires a client certificate: set ETCDCTL_CERT and ETCDCTL_KEY too.");
     }
     const directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-cluster-"));
-    const forward = new Forward(cluster, async () => bestMember(await readView(cluster, true)).name);
+    const forward = new Forward(cluster, async () => bestMember(await readViewOfAnyVersion(cluster, true)).name);
     let client: ChildProcess | undefined;
     const stop = (signal: NodeJS.Signals) => {
         if (client) {

@@ -5,7 +5,7 @@ import { describeArchive, readArchive } from "../../backups/archive-state";
 import type { Cluster } from "../../cluster/cluster";
 import { fetchHashes } from "../../cluster/hashes";
 import { findReplacement } from "../../cluster/replacement";
-import { readView } from "../../cluster/view";
+import { readViewOfAnyVersion } from "../../cluster/view";
 import { add } from "../../command-line";
 import { readWarnings } from "../../diagnosis/diagnose";
 import type { Finding } from "../../diagnosis/finding";
@@ -27,7 +27,7 @@ export function addDoctor(program: Command): void {
 }
 
 export async function doctor(cluster: Cluster, options: OutputOptions): Promise<number> {
-    const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster)]);
+    const [view, warnings] = await Promise.all([readViewOfAnyVersion(cluster), readWarnings(cluster)]);
     const [archive, notes] = await Promise.all([readArchive(view), readRejectedClients(view)]);
     const findings = advise({ ...(await fetchHashes(view)), archive }, warnings).map((finding) => ({
         ...finding,

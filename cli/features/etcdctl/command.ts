@@ -3,7 +3,7 @@ import type { Command } from "commander";
 
 import { endingWithInput, ETCDCTL, execArguments, type Cluster } from "../../cluster/cluster";
 import { waitForExit } from "../../cluster/kubectl";
-import { memberAt, readView, type Member, type View } from "../../cluster/view";
+import { isUnasked, memberAt, readViewOfAnyVersion, type Member, type View } from "../../cluster/view";
 import { add, memberOption } from "../../command-line";
 
 export function addEtcdctl(program: Command): void {
@@ -19,7 +19,7 @@ export function addEtcdctl(program: Command): void {
 }
 
 async function etcdctl(cluster: Cluster, options: { member?: number }, args: string[]): Promise<number> {
-    const view = await readView(cluster, true);
+    const view = await readViewOfAnyVersion(cluster, true);
     const { name } = options.member === undefined ? bestMember(view) : memberAt(view, options.member);
     // Password prompts need a terminal, but a terminal would alter piped data.
     const hasTerminal = process.stdin.isTTY && process.stdout.isTTY;
@@ -50,7 +50,12 @@ export function readsInput(args: string[]): boolean {
 }
 
 export function bestMember({ members, cluster }: View): Member {
-    const member = members.find(({ report }) => report?.hasQuorum) ?? members.find(({ report }) => report?.metrics);
+    const unasked = members.filter(isUnasked);
+    const member =
+        members.find(({ report }) => report?.hasQuorum) ??
+        unasked.find(({ isReady }) => isReady) ??
+        members.find(({ report }) => report?.metrics) ??
+        unasked[0];
     if (!member) {
         throw new Error(
             `no pod of ${cluster.name} in namespace ${cluster.namespace} answers with a running etcd. Next: ${cluster.command("doctor")}`,

@@ -10,7 +10,7 @@ import {
     joinNames,
     newerWritesOn,
     refuseForeignVolumes,
-    refuseUnlessSupported,
+    refuseMissingObjects,
     type RecoveryOptions,
 } from "../../recovery/plan";
 import { Refusal, UsageError } from "../../terminal/errors";
@@ -38,7 +38,7 @@ export function planRecovery(view: View, options: RecoveryOptions): Plan & { tar
             `a member that may have the newest writes can be repaired. ${repair.problem} Next: ${repair.next}\nTo give up its writes instead, name the member to recover from with --member.`,
         );
     }
-    refuseUnlessSupported(view, "docs/config-procedures.md, 'Recover from one member'");
+    refuseMissingObjects(view);
     refuseCopiedVolumes(view, options);
     const target = chooseRecoverySource(view, options);
     refuseForeignVolumes(view, [target]);

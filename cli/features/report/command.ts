@@ -10,7 +10,7 @@ import type { Command } from "commander";
 
 import { CONTAINER } from "../../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../../cluster/cluster";
-import { readView } from "../../cluster/view";
+import { readViewOfAnyVersion } from "../../cluster/view";
 import { add } from "../../command-line";
 import { readWarnings } from "../../diagnosis/diagnose";
 import { refuseToReplace, type OverwriteOptions } from "../../support/local-file";
@@ -39,7 +39,7 @@ async function report(
     file = `${cluster.name}-report.json`,
 ): Promise<number> {
     refuseToReplace(file, options);
-    const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster).catch(() => [])]);
+    const [view, warnings] = await Promise.all([readViewOfAnyVersion(cluster), readWarnings(cluster).catch(() => [])]);
     const pods = view.objects.filter(({ kind }) => kind === "Pod") as V1Pod[];
     const content = {
         created: new Date(),

@@ -16,7 +16,7 @@ import {
     hasQuorum,
     newerWritesOn,
     refuseForeignVolumes,
-    refuseUnlessSupported,
+    refuseMissingObjects,
     type RecoveryOptions,
 } from "../../recovery/plan";
 import { Refusal } from "../../terminal/errors";
@@ -36,7 +36,7 @@ export interface Source {
 export function checkRestore(view: View, isFile: boolean): boolean {
     const { names } = view.cluster;
     const isRollback = hasQuorum(view);
-    refuseUnlessSupported(view, "docs/config-procedures.md, 'Restore a backup'");
+    refuseMissingObjects(view);
     const pulumis = findObject(view, "Job", names.restore);
     if (pulumis && !jobEndCondition(pulumis)) {
         throw new Refusal(`pulumi up has started a restore, in Job ${names.restore}. Wait for it, or delete that Job.`);

@@ -8,11 +8,10 @@ import * as fs from "fs";
 import { Readable } from "stream";
 
 import { estimateGrowth, USABLE_QUOTA, type Applied, type Difference } from "../../../archiver/protocol";
-import { findArchiver, recordedClusterId, describePoint, query, resolvePoint } from "../../backups/archiver";
+import { recordedClusterId, describePoint, query, resolvePoint } from "../../backups/archiver";
 import { base64, shown } from "../../backups/key-text";
 import type { Cluster } from "../../cluster/cluster";
 import { byQuorum, cannotSee } from "../../cluster/evidence";
-import { undoesPrefixes } from "../../cluster/versions";
 import { largestDbSize, quotaBytes, readView, type View } from "../../cluster/view";
 import { EXIT, Refusal } from "../../terminal/errors";
 import { print, quoted, log, formatSize } from "../../terminal/output";
@@ -36,7 +35,6 @@ export async function restorePrefix(
     if (problem) {
         throw new Refusal(`${problem} Next: ${cluster.command("doctor")}`);
     }
-    refuseUnsupportedUndo(view, target);
     const id = createHash("sha256")
         .update(JSON.stringify([recordedClusterId(view), prefix, target]))
         .digest("hex");
@@ -87,14 +85,6 @@ export async function restorePrefix(
         return await carryOut(cluster, options, restoration, apply, unwritten);
     } finally {
         fs.rmSync(`${unfinished}.part`, { force: true });
-    }
-}
-
-export function refuseUnsupportedUndo(view: View, target: string): void {
-    if (!target.startsWith("archive:") && !undoesPrefixes(view, findArchiver(view) ?? "")) {
-        throw new Refusal(
-            "the archiver is too old to undo a restore from its file. Upgrade the Pulumi program to the version of this command, or use --to with a time just before that restore.",
-        );
     }
 }
 

@@ -15,12 +15,13 @@ import type { Metrics } from "../../cluster/pod-report";
 import { describeRequest, findPendingRequest } from "../../cluster/recovery-request";
 import { findReplacement, type Replacement } from "../../cluster/replacement";
 import {
+    isUnasked,
     desiredReplicas,
     findObject,
     hasAlarm,
     memberReason,
     quotaBytes,
-    readView,
+    readViewOfAnyVersion,
     rolloutState,
     type ArchiveState,
     type Member,
@@ -95,7 +96,7 @@ export async function status(cluster: Cluster, options: OutputOptions & { watch?
 }
 
 async function readStatus(cluster: Cluster): Promise<Status> {
-    const view = await readView(cluster, true);
+    const view = await readViewOfAnyVersion(cluster, true);
     // The StatefulSet also counts pods whose revision differs only by an annotation, for which no rollout restarts them.
     const pendingChange = await readPendingChange(cluster, view.members, view.statefulSet);
     return buildStatus({ ...view, pendingChange, archive: await readArchive(view) });
@@ -103,6 +104,7 @@ async function readStatus(cluster: Cluster): Promise<Status> {
 
 export function buildStatus(view: View, now = new Date()): Status {
     const { names } = view.cluster;
+    const { otherVersion } = view;
     const results = findObject(view, "ConfigMap", names.backup);
     const ready = view.members.filter(({ isReady }) => isReady).length;
     const request = findPendingRequest(view);
@@ -113,7 +115,9 @@ export function buildStatus(view: View, now = new Date()): Status {
         quorum: byQuorum(view, { serving: "serving", down: "down", unknown: "unknown" } as const),
         alarms: describeAlarms(view, now),
         request: request && describeRequest(request),
-        problem: byQuorum(view, { serving: problem, down: problem, unknown: cannotSee(view) }),
+        problem: otherVersion
+            ? `${otherVersion.problem} This shows only what Kubernetes knows of them.`
+            : byQuorum(view, { serving: problem, down: problem, unknown: cannotSee(view) }),
         pods: { wanted: desiredReplicas(view), ready, outdated: view.pendingChange?.members.length ?? 0 },
         rollout: rolloutState(view),
         quota: quotaBytes(view),
@@ -151,6 +155,7 @@ function memberRows({ members, membership, oldMembers = [] }: View): Row[] {
                 id: membership?.members.find((each) => each.name === name)?.id ?? "-",
                 ...unknown,
                 ...(report && { health: "stopped" }),
+                ...(isUnasked(member) && { health: "unknown" }),
                 reason,
             };
         }

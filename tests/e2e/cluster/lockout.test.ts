@@ -3,8 +3,7 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
-import { cliOk, diagnosed, repaired } from "../../support/e2e/cli";
-import { FORMATS, programOf } from "../../support/e2e/earlier-programs";
+import { exits, cliOk, diagnosed } from "../../support/e2e/cli";
 import { EtcdStack } from "../../support/e2e/stack";
 import { printedKeepStep, typed } from "../../support/runbook";
 import { waitFor } from "../../support/shell/wait";
@@ -46,21 +45,16 @@ describe("the restore of a snapshot file, without rootPasswordSecretKey", () => 
             await stack.upped();
             assert.equal(await read(stack, "saved"), "yes\n");
         }));
+});
 
-    it("has locked root out in format 6, and the doctor's command lets it in again", () =>
-        EtcdStack.with(SETTINGS, async (stack) => {
-            stack.programIs(await programOf(FORMATS[6]));
-            await restoreWithWrongKey(stack);
-            await awaitStatus(stack, /belongs to this stack now/);
-            await stack.configure({ rootPasswordSecretKey: KEY });
-            await stack.upUntil(async () => {
-                await awaitStatus(stack, /does not accept the password/);
-            });
-            await stack.kubectl("delete", "job", `${stack.name}-rollout`);
-            await repaired(stack, "wrong-root-password");
-            assert.equal(await read(stack, "saved"), "yes\n");
-            stack.programIs(undefined);
-            await stack.resumeUp();
+describe("a root password that nobody knows", () => {
+    it("is reset by the doctor's command", () =>
+        EtcdStack.with({ replicas: 1 }, async (stack) => {
+            await stack.upped();
+            await cliOk(stack, "etcdctl -- user passwd root --interactive=false", "forgotten\n");
+            const { advice } = await diagnosed(stack, "wrong-root-password");
+            await exits(0, stack, /If no password works, .*?: (.*)/.exec(advice!)![1]!);
+            await diagnosed(stack, undefined);
         }));
 });
 

@@ -4,7 +4,7 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { cli, diagnosed, repaired } from "../../support/e2e/cli";
+import { repaired } from "../../support/e2e/cli";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { FORMATS, programOf } from "../../support/e2e/earlier-programs";
 import { EtcdView } from "../../support/e2e/etcd";
@@ -12,6 +12,7 @@ import { kubectlWith } from "../../support/e2e/kubectl";
 import { EtcdStack } from "../../support/e2e/stack";
 import { printedKeepStep, runPrinted, typed } from "../../support/runbook";
 import { login } from "../../support/shell/client";
+import { waitFor } from "../../support/shell/wait";
 
 describe("destroy and recreate", () => {
     it("stops at the preview, keeps the data beside a stale PVC, and offers a recovery without a quorum", () =>
@@ -63,13 +64,12 @@ describe("destroy and recreate", () => {
             const members = await old.members();
             const hash = await seed(old, 2);
             await destroyed(stack);
-            await stack.upUntil(() => diagnosed(stack, "other-cluster"));
+            const isRefusing = async () => /REFUSED/.test(await stack.kubectl("logs", `${stack.name}-0`));
+            await stack.upUntil(() => waitFor("the refusal", isRefusing, { limit: 300, interval: 2000 }));
 
-            const { next } = await diagnosed(stack, "other-cluster");
-            const recovery = await cli(stack, "recover --member 0 --dry-run");
-            assert.deepEqual([recovery.status, printedKeepStep(recovery.stderr)], [3, next]);
             stack.programIs(undefined);
-            await typed(stack, "pulumi cancel --yes\n", "pulumi config set version 3.6.18\n", next);
+            await typed(stack, "pulumi cancel --yes\n", "pulumi config set version 3.6.18\n");
+            await typed(stack, printedKeepStep((await stack.up()).text));
             const view = await EtcdView.of(stack);
             assert.deepEqual([await view.complete(3), await hashOfData(view)], [members, hash]);
         }));

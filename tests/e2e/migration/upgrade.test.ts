@@ -15,8 +15,11 @@ for (const [method, version] of Object.entries({ join: "3.6.4", copy: "3.5.14" }
             return JSON.parse((await chart.run(line, PAUSED)).stdout);
         }
 
-        it("is undone", async () => {
-            await chart.run((await pause()).back, 0);
+        it("is undone, after the update that the refusal names", async () => {
+            const { back } = await pause();
+            assert.match((await chart.run(back, 3)).stderr, /Run pulumi up with this version/);
+            await chart.stack.upped();
+            await chart.run(back, 0);
             assert.deepEqual(await chart.memberNames(), [`${NAME}-0`]);
             await chart.application.worksAt(chart.endpoint);
         });

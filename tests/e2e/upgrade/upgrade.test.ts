@@ -1,6 +1,5 @@
 // A running stack of each stored format is upgraded to this checkout under load. Needs the history of the repository.
 import assert from "node:assert/strict";
-import * as path from "path";
 
 import {
     DEFAULT_IMAGES,
@@ -13,7 +12,6 @@ import { allUpdated, watched } from "../../chaos/faults/rollouts";
 import { World } from "../../chaos/faults/world";
 import { Bucket } from "../../support/bucket";
 import { backUp, loseAllVolumes, restoreLatest } from "../../support/e2e/backups";
-import { cli, cliOk } from "../../support/e2e/cli";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { followVersionRefusal, FORMATS, programOf } from "../../support/e2e/earlier-programs";
 import { EtcdView } from "../../support/e2e/etcd";
@@ -49,30 +47,6 @@ async function assertSidecarsHaveToken({ stack, view }: World): Promise<void> {
     for (const { name } of await view.pods()) {
         const answer = await stack.kubectl("exec", name, "-c", SIDECAR.name, "--", ...request);
         assert.equal(answer, `statefulset.apps/${stack.name}`);
-    }
-}
-
-async function commandsOnFormat3(stack: EtcdStack): Promise<void> {
-    const file = path.join(process.env.TEST_WORK!, stack.namespace);
-    const working = [
-        "status",
-        "doctor",
-        `report ${file}.json`,
-        "etcdctl -- put greeting hello",
-        "connect -- etcdctl get greeting",
-        `snapshot save ${file}.db`,
-        `snapshot upload ${file}.db`,
-        "reclaim --yes",
-        "restart --yes",
-        "backup now",
-        "backup list",
-    ];
-    for (const words of working) {
-        await cliOk(stack, words);
-    }
-    for (const words of ["restore backup:latest --yes", "rotate ca --yes", "migrate storage --size 2Gi --print"]) {
-        const { status, stderr } = await cli(stack, words);
-        assert.deepEqual([status, /needs an upgrade/.test(stderr)], [3, true], stderr);
     }
 }
 
@@ -183,7 +157,7 @@ describe("an upgrade of the program", () => {
             }),
         ));
 
-    it("restores a backup that format 3 took, where each command works or asks for the upgrade", () =>
+    it("restores a backup that format 3 took", () =>
         Bucket.with((bucket) =>
             EtcdStack.with({ replicas: 1 }, async (stack) => {
                 stack.previews = true;
@@ -195,7 +169,7 @@ describe("an upgrade of the program", () => {
                 await stack.upped();
                 const view = await EtcdView.of(stack);
                 const hash = await seed(view, 2);
-                await commandsOnFormat3(stack);
+                await backUp(stack, "before-upgrade");
 
                 stack.programIs(undefined);
                 await followVersionRefusal(stack);

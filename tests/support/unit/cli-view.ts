@@ -5,8 +5,12 @@ import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
 import type { PodReport } from "../../../cli/cluster/pod-report";
 import type { Member, View } from "../../../cli/cluster/view";
+import { CONTRACT, CONTRACT_VERSION } from "../../../components/etcd-cluster/contract/version";
 
 export const cluster = new Cluster("db", "infra", {} as Kubectl, { context: "my context" });
+
+/** The annotations of a pod with the command's contract version. */
+export const OWN_VERSION = { [CONTRACT]: String(CONTRACT_VERSION) };
 
 export function member(ordinal: number, report: Partial<PodReport> = {}, raftIndex = 10): Member {
     const metrics = {
@@ -34,7 +38,7 @@ export function member(ordinal: number, report: Partial<PodReport> = {}, raftInd
         name: `db-${ordinal}`,
         pod: {
             metadata: { uid: `pod-${ordinal}` },
-            spec: { nodeName: "n", containers: [], volumes: [{ name: "scripts", configMap: { name: "scripts" } }] },
+            spec: { nodeName: "n", containers: [] },
             status: { containerStatuses: [{ name: "etcd", state: { running: {} } } as V1ContainerStatus] },
         },
         claim: { metadata: { uid: `claim-${ordinal}` } },
@@ -55,7 +59,7 @@ export function view(members: Member[], more: Partial<View> = {}): View {
     const spec = {
         replicas: members.length,
         selector: {},
-        template: { spec: { containers: [{ name: "etcd", env }], volumes: member(0).pod!.spec!.volumes } },
+        template: { spec: { containers: [{ name: "etcd", env }] } },
     };
     const listed = members.map(({ ordinal, name }) => ({ id: `a${ordinal}`, name, isLearner: false }));
     const membership = members.some(({ report }) => report?.hasQuorum) ? { members: listed, alarms: [] } : undefined;
@@ -64,7 +68,6 @@ export function view(members: Member[], more: Partial<View> = {}): View {
 
 /** The objects without which the command makes no request. */
 export const SUPPORTED = [
-    { kind: "ConfigMap", metadata: { name: "scripts", annotations: { "etcd-cluster/scripts-version": "5" } } },
     { kind: "ConfigMap", metadata: { name: "db-recovery", resourceVersion: "7" } },
     { kind: "Job", metadata: { name: "db-restore-template" } },
 ];

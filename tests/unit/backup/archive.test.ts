@@ -1,18 +1,18 @@
 // Continuous backups: their settings and pods, the names in the store, retention, and what the doctor says.
 import assert from "node:assert/strict";
 
-import { relativeSelector } from "../../../cli/backups/archiver";
-import { shown } from "../../../cli/backups/key-text";
-import { refuseIfTooLarge, refuseUnsupportedUndo } from "../../../cli/features/restore/prefix";
-import { archiveFinding } from "../../../cli/diagnosis/backups";
-import type { EtcdClusterArgs } from "../../../components";
-import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
+import { groupHistories } from "../../../archiver/catalogue/histories";
+import { findWindows } from "../../../archiver/catalogue/windows";
 import { estimateGrowth } from "../../../archiver/protocol";
 import { Bases } from "../../../archiver/record/bases";
 import { basesToKeep } from "../../../archiver/record/retention";
 import { resolve, warningFor } from "../../../archiver/replay/target";
-import { findWindows } from "../../../archiver/catalogue/windows";
-import { groupHistories } from "../../../archiver/catalogue/histories";
+import { relativeSelector } from "../../../cli/backups/archiver";
+import { shown } from "../../../cli/backups/key-text";
+import { archiveFinding } from "../../../cli/diagnosis/backups";
+import { refuseIfTooLarge } from "../../../cli/features/restore/prefix";
+import type { EtcdClusterArgs } from "../../../components";
+import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
 import { pointSelector } from "../../../components/etcd-cluster/settings/formats/recovery-points";
 import { member, view } from "../../support/unit/cli-view";
 import { registerCluster } from "../../support/unit/component";
@@ -253,18 +253,6 @@ describe("continuous backups", () => {
         const warns = (args: EtcdClusterArgs) => /the archive can get a gap/.test(warningsOf(args as never).join());
         assert.ok(warns({ backup, autoCompaction: "1000 revisions" }));
         assert.ok(!warns({ backup, autoCompaction: "1h" }) && !warns({ autoCompaction: "1000 revisions" }));
-    });
-
-    it("refuses the undo of a prefix while the archiver is that of version 0.2.0", () => {
-        const restore = (script: string, target: string) => () => {
-            const spec = { containers: [{ command: ["/toolbox/sh", `/scripts/backup/${script}`] }] };
-            const status = { containerStatuses: [{ name: "archive", state: { running: {} } }] };
-            const pod = { kind: "Pod", metadata: { name: "archiver" }, spec, status };
-            refuseUnsupportedUndo(view([], { objects: [pod] }), target);
-        };
-        assert.throws(restore("courier.sh", "replaced.jsonl"), /too old to undo.*use --to/);
-        assert.doesNotThrow(restore("courier.sh", "archive:17"));
-        assert.doesNotThrow(restore("archiver.sh", "replaced.jsonl"));
     });
 
     it("show keys and values without bytes that a terminal would act on", () => {

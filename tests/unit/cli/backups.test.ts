@@ -67,7 +67,7 @@ describe("hourly backups, of which the newest was taken at 01:00", () => {
             reason: "UnexpectedJob",
             message: "Saw a job",
         };
-        assert.match(diagnose(scheduled(), [warning], at("02:06"))[0]!.problem, /No run has reported a result\.$/);
+        assert.match(diagnose(scheduled(), [warning], at("02:06")).at(-1)!.problem, /No run has reported a result\.$/);
     });
 
     it("have a suspended CronJob on the checklist before they are overdue", async () => {

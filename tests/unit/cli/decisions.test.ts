@@ -41,10 +41,8 @@ describe("the doctor", () => {
     it("recovers from the newest voter that has finished joining", () => {
         const learner = member(2, { ...leaderless, isJoining: true }, 99);
         const lost = [3, 4, 5].map((n) => member(n, empty));
-        assert.match(
-            first(view([member(0, leaderless, 7), member(1, leaderless, 8), learner, ...lost])).next,
-            /recoverFrom 1 /,
-        );
+        const { problem } = first(view([member(0, leaderless, 7), member(1, leaderless, 8), learner, ...lost]));
+        assert.match(problem, /corrupt\. db-1 is at raft index 8; db-0 is at raft index 7\.$/);
     });
 
     it("puts a cause that explains the missing quorum first", () => {

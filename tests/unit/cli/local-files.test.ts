@@ -15,7 +15,10 @@ const POD = {
     kind: "Pod",
     metadata: { name: "db-0" },
     spec: { containers: [] },
-    status: { containerStatuses: [{ name: "etcd", state: { running: {} } }] },
+    status: {
+        conditions: [{ type: "Ready", status: "True" }],
+        containerStatuses: [{ name: "etcd", state: { running: {} } }],
+    },
 };
 
 describe("etcd-cluster", function () {
@@ -32,7 +35,7 @@ describe("etcd-cluster", function () {
             case $* in
                 *'config view'*) echo '{}' ;;
                 *saving.*) ${download} ;;
-                *'echo quorum'*) printf '%s\\n' quorum 'free 9000000' 'etcd_server_id{server_id="a0"} 1' ;;
+                *'df -Pk'*) printf '%s\\n' 9000000 512 0 ;;
                 *exec*) exit 1 ;;
                 *events*) echo '{"items":[]}' ;;
                 *) echo '${JSON.stringify({ items: [POD] })}' ;;

@@ -4,16 +4,12 @@ import assert from "node:assert/strict";
 import { diagnose } from "../../../cli/diagnosis/diagnose";
 import { member, view } from "../../support/unit/cli-view";
 
-const scripts = (version: string) => [
-    { kind: "ConfigMap", metadata: { name: "scripts", annotations: { "etcd-cluster/scripts-version": version } } },
-];
-
 describe("the doctor, when etcd rejects the root password", () => {
     const RESET = /exec db-1 -c etcd -- \S+ -c 'echo volume >\S+inherited && kill/;
 
-    function advise(state: Record<string, string>, version = "6", joinExisting?: string) {
+    function advise(state: Record<string, string>, joinExisting?: string) {
         const rejected = { ...member(1, { status: "NOT READY\nreason-code: unready-password" }), isReady: false };
-        const seen = view([member(0), rejected], { state, objects: scripts(version) });
+        const seen = view([member(0), rejected], { state });
         if (joinExisting) {
             seen.statefulSet!.spec!.template.spec!.containers[0]!.env!.push({
                 name: "JOIN_EXISTING",
@@ -34,10 +30,8 @@ describe("the doctor, when etcd rejects the root password", () => {
         assert.match(advice!, RESET);
     });
 
-    it("offers no reset that the pods cannot do, or that would change a joined cluster", () => {
-        for (const finding of [advise({ kept: "identity" }, "5"), advise({}, "6", "http://old:2379")]) {
-            assert.doesNotMatch(JSON.stringify(finding), /inherited/);
-        }
+    it("offers no reset that would change a joined cluster", () => {
+        assert.doesNotMatch(JSON.stringify(advise({}, "http://old:2379")), /inherited/);
     });
 });
 

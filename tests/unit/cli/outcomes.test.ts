@@ -4,16 +4,16 @@ import * as fs from "fs";
 
 import type { KubernetesObject, V1PodTemplateSpec } from "@kubernetes/client-node";
 
-import { summarize } from "../../../cli/features/check/summary";
 import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl, Outcome } from "../../../cli/cluster/kubectl";
 import { readView } from "../../../cli/cluster/view";
-import { advise } from "../../../cli/features/doctor/accepted-advice";
 import type { Finding } from "../../../cli/diagnosis/finding";
-import type { Result } from "../../../cli/terminal/plan";
+import { summarize } from "../../../cli/features/check/summary";
+import { advise } from "../../../cli/features/doctor/accepted-advice";
 import { PASSWORD_ROTATION } from "../../../cli/features/rotate/root-password";
 import { follow } from "../../../cli/recovery/follow";
-import { member } from "../../support/unit/cli-view";
+import type { Result } from "../../../cli/terminal/plan";
+import { OWN_VERSION, member } from "../../support/unit/cli-view";
 
 const REPORT = 'time 1000\netcd_server_id{server_id="a0"} 1\netcd_server_has_leader 1\nquorum\ndata\n';
 
@@ -22,14 +22,14 @@ function clusterWith(objects: object[], templates: Record<string, V1PodTemplateS
     const { spec, status } = member(0).pod!;
     const pod = {
         kind: "Pod",
-        metadata: { name: "db-0", labels: { "controller-revision-hash": "old" } },
+        metadata: { name: "db-0", labels: { "controller-revision-hash": "old" }, annotations: OWN_VERSION },
         spec,
         status: { ...status, conditions: [{ type: "Ready", status: "True" }] },
     };
     const statefulSet = {
         kind: "StatefulSet",
         metadata: { name: "db" },
-        spec: { replicas: 1, template: templates[newest] ?? {} },
+        spec: { replicas: 1, template: templates[newest] ?? { metadata: { annotations: OWN_VERSION } } },
         status: { updateRevision: newest },
     };
     const answer = (stdout: string): Outcome => ({ status: 0, stdout, stderr: "" });
@@ -53,7 +53,7 @@ const configMap = (name: string, data: object): object => ({ kind: "ConfigMap", 
 
 describe("a pod on an older revision", () => {
     const template = (env: Record<string, string>, annotations?: Record<string, string>): V1PodTemplateSpec => ({
-        metadata: { annotations },
+        metadata: { annotations: { ...OWN_VERSION, ...annotations } },
         spec: { containers: [{ name: "etcd", env: Object.entries(env).map(([name, value]) => ({ name, value })) }] },
     });
     const OLD = template({ ETCD_LOG_LEVEL: "info" });
@@ -61,6 +61,7 @@ describe("a pod on an older revision", () => {
     const rollout = (type?: string): object => ({
         kind: "Job",
         metadata: { name: "db-rollout" },
+        spec: { template: OLD },
         status: { conditions: type ? [{ type, status: "True" }] : [] },
     });
 

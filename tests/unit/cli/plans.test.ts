@@ -159,16 +159,6 @@ describe("the replacement of a member", () => {
         assert.match(diagnose(reading, [])[0]!.next, /member replace 1/);
     });
 
-    it("is refused beside a Job that takes no lock, unless the member is down", () => {
-        const job = (name: string, app: string) => ({ kind: "Job", metadata: { name, labels: { app } } });
-        for (const old of [job("db-rollout", "etcd-rollout"), job("db-defrag-1", "etcd-defrag")]) {
-            assert.throws(() => planReplacement(supported(healthy(), { objects: [old] }), 1), /Job db-.* is under way/);
-            planReplacement(supported([member(0), silent(1), member(2)], { objects: [old] }), 1);
-            const current = { ...old, spec: { template: member(0).pod } };
-            planReplacement(supported(healthy(), { objects: [current] }), 1);
-        }
-    });
-
     it("needs to know whose data is wrong under alarm CORRUPT", () => {
         const plan = (hashes: (string | undefined)[]) => () => {
             const reading = view(hashes.map((hash, n) => ({ ...member(n), hash })));

@@ -5,6 +5,7 @@ import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
 import { readView } from "../../../cli/cluster/view";
 import { awaitSuccessor, deleteVolume } from "../../../cli/cluster/wait";
+import { OWN_VERSION } from "../../support/unit/cli-view";
 
 const NOW = 1000;
 const at = (seconds: number) => new Date(seconds * 1000).toISOString();
@@ -16,7 +17,12 @@ function clusterWith(status: string, podEnds?: string, claimDeleted?: string) {
     const objects = (isReplaced: boolean) => [
         {
             kind: "Pod",
-            metadata: { name: "db-0", uid: isReplaced ? "new" : "old", deletionTimestamp: podEnds },
+            metadata: {
+                name: "db-0",
+                uid: isReplaced ? "new" : "old",
+                deletionTimestamp: podEnds,
+                annotations: OWN_VERSION,
+            },
             status: {
                 conditions: [{ type: "Ready", status: "True" }],
                 containerStatuses: [{ name: "etcd", state: { running: {} } }],

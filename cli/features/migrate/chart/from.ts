@@ -1,6 +1,7 @@
 /** `migrate from`: creates this stack's cluster from one of the Bitnami chart, and pauses for the applications. */
 import type { KubernetesObject } from "@kubernetes/client-node";
 
+import { readObjects } from "../../../cluster/view";
 import type { ProcedureOptions } from "../../../procedures/procedure";
 import { connectAndVerify } from "../../../stack/connect";
 import { locateConfigured, openStack, type Location } from "../../../stack/location";
@@ -56,6 +57,7 @@ async function proceed(
     if (progress.stage === "returning" || progress.stage === "destroying") {
         throw new Refusal("the return to the old cluster is unfinished.", back);
     }
+    await readObjects(migration.cluster);
     await requireSameObjects(migration);
     if (progress.stage === "configuring" || progress.stage === "creating") {
         return resume(migration, options);

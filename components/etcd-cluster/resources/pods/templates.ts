@@ -6,6 +6,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { CONTRACT, CONTRACT_VERSION } from "../../contract/version";
 import { labelsOf } from "../../names";
 import { meshOptOut } from "../../settings/checks/meshes";
 import { RESERVED_CONTAINERS, RESERVED_INIT_CONTAINERS } from "../../settings/checks/pod-reserved-names";
@@ -105,6 +106,7 @@ function withPodSettings(
                 ...optOut.annotations,
                 ...annotations,
                 ...metadata.annotations,
+                [CONTRACT]: String(CONTRACT_VERSION),
             },
         },
         spec: overrides.reduce(merged, withScheduling(options, base) as never) as unknown as Spec,

@@ -9,10 +9,10 @@ import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
-import { SCRIPTS_VERSION, scriptsName } from "../../names";
+import { scriptsName } from "../../names";
 import type { Options } from "../../settings/options";
 import type { Context } from "./context";
-import { annotationsOf, FORCED, metadata } from "./metadata";
+import { metadata } from "./metadata";
 
 const SCRIPTS_DIR = path.join(__dirname, "../../scripts");
 
@@ -57,10 +57,7 @@ const keyOf = (file: string) => file.replaceAll("/", ".");
 
 export function scriptsConfigMap(options: Options, scripts: Scripts): k8s.core.v1.ConfigMapArgs {
     return {
-        metadata: {
-            ...metadata(options, scriptsName(options.name, hashOf(scripts))),
-            annotations: annotationsOf(options, { ...FORCED, [SCRIPTS_VERSION]: "6" }),
-        },
+        metadata: metadata(options, scriptsName(options.name, hashOf(scripts))),
         immutable: true,
         data: Object.fromEntries(Object.entries(scripts).map(([file, content]) => [keyOf(file), content])),
     };

@@ -1,0 +1,86 @@
+/** `snapshot save`. It must work with pods of any contract version, so it sends its own scripts. */
+import * as fs from "fs";
+
+import { checkSnapshot, transfer } from "../../backups/snapshot-file";
+import { ETCDCTL, execArguments, type Cluster } from "../../cluster/cluster";
+import { mayBeServing } from "../../cluster/evidence";
+import { succeeding } from "../../cluster/kubectl";
+import { DATA_ROOT, RESERVE_BYTES } from "../../cluster/pod-report";
+import { isUnasked, readViewOfAnyVersion, memberAt, type Member, type View } from "../../cluster/view";
+import { refuseToReplace, type OverwriteOptions } from "../../support/local-file";
+import { EXIT, Refusal } from "../../terminal/errors";
+import { print, quoted, log, formatSize, type OutputOptions } from "../../terminal/output";
+
+type Options = OutputOptions & OverwriteOptions & { member?: number };
+
+/** Prints the free KiB, the database's size, and whether the volume comes from another namespace. */
+const INSPECT = `cd ${DATA_ROOT} && df -Pk . | awk 'NR == 2 { print $4 }'
+stat -c %s default.etcd/member/snap/db 2>/dev/null || echo 0
+grep -cs '^reason-code: held-other-namespace' /state/status || true`;
+
+/** Streams a snapshot from the pod. Its file is unlinked first, so an interrupted download leaves nothing on the volume. */
+const SAVE = `file=${DATA_ROOT}/saving.$$.db
+trap 'rm -f "$file" "$file.part"' EXIT
+sh ${ETCDCTL} snapshot save "$file" >&2 && exec 3<"$file" && rm "$file" && cat <&3`;
+
+/** Streams a fenced member's database, which nothing changes, and then its hash. Together they are a snapshot. */
+const COPY = `cd ${DATA_ROOT}/default.etcd/member/snap && cat db && sha256sum <db | cut -c 1-64 | xxd -r -p`;
+
+export async function saveSnapshot(cluster: Cluster, options: Options, file: string): Promise<number> {
+    refuseToReplace(file, options);
+    const view = await readViewOfAnyVersion(cluster);
+    const member = options.member === undefined ? chooseSnapshotSource(view) : memberAt(view, options.member);
+    const volume = member && (member.report ?? isUnasked(member)) ? await inspect(cluster, member.name) : undefined;
+    if (!member || !volume || !(mayBeServing(member) || volume.isCopy)) {
+        throw new Refusal(`a snapshot needs a member with a quorum. Next: ${cluster.command("doctor")}`);
+    }
+    const { name } = member;
+    const { isCopy, dbBytes, freeBytes } = volume;
+    if (!isCopy && freeBytes < dbBytes + RESERVE_BYTES) {
+        throw new Refusal(
+            `the volume of ${name} has too little free space for a temporary copy. Use your own etcdctl instead: ${cluster.command(`connect -- etcdctl snapshot save ${quoted(file)}`)}`,
+        );
+    }
+    const part = `${file}.part`;
+    // A concurrent run may still write to the old one, which must not become the saved file.
+    fs.rmSync(part, { force: true });
+    const descriptor = fs.openSync(part, "wx", 0o600);
+    try {
+        log(
+            isCopy
+                ? `- copying the database of ${name}. It lacks the writes that are only in its WAL`
+                : `- saving ${formatSize(dbBytes)} from ${name}`,
+        );
+        await transfer(
+            cluster,
+            execArguments(name, ["-c", isCopy ? COPY : SAVE]),
+            ["ignore", descriptor],
+            () => `${formatSize(fs.fstatSync(descriptor).size)} received`,
+        );
+        fs.fsyncSync(descriptor);
+        const saved = await checkSnapshot(part);
+        refuseToReplace(file, options);
+        fs.renameSync(part, file);
+        print(options, { file, ...saved }, `saved ${file}: ${formatSize(saved.size)}, SHA-256 ${saved.sha256}`);
+        return EXIT.ok;
+    } finally {
+        fs.closeSync(descriptor);
+        fs.rmSync(part, { force: true });
+    }
+}
+
+/** Prefers a follower, to spare the leader. */
+function chooseSnapshotSource({ members }: View): Member | undefined {
+    const serving = members.filter(({ report }) => report?.hasQuorum);
+    const follower = serving.find(({ report }) => report?.metrics?.role === "follower");
+    return follower ?? serving[0] ?? members.find((member) => isUnasked(member) && member.isReady);
+}
+
+async function inspect(
+    cluster: Cluster,
+    pod: string,
+): Promise<{ isCopy: boolean; dbBytes: number; freeBytes: number }> {
+    const call = cluster.kubectl.run(execArguments(pod, ["-c", INSPECT]));
+    const [freeKiB, dbBytes, copies] = (await succeeding(call, `inspect the volume of ${pod}`)).split("\n").map(Number);
+    return { isCopy: copies! > 0, dbBytes: dbBytes!, freeBytes: freeKiB! * 1024 };
+}
