@@ -111,7 +111,7 @@ describe("the preflight checks", () => {
         });
 
         it("pass if it appears meanwhile, or if the user may not read it", async () => {
-            server.answer = () => (server.requests.length < 3 ? MISSING : {});
+            server.answer = () => (waitedSeconds < 2 ? MISSING : {});
             await check();
             assert.equal(waitedSeconds, 2);
             server.answer = () => failure(403, "Forbidden");

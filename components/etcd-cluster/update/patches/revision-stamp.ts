@@ -1,8 +1,8 @@
 /** Makes `kubectl rollout undo` harmless. */
 import type { V1StatefulSet } from "@kubernetes/client-node";
-import { setTimeout as sleep } from "timers/promises";
 
 import { STAMP } from "../../names";
+import { pollUntil } from "../../util/poll";
 import type { ApiServer } from "../api/api-server";
 
 const CONTROLLER_SECONDS = 10;
@@ -13,16 +13,16 @@ const CONTROLLER_SECONDS = 10;
  * The annotation holds the generation that it causes.
  */
 export async function stampRevision({ apps }: ApiServer, namespace: string, name: string): Promise<void> {
-    for (let passed = 0; passed < CONTROLLER_SECONDS; passed++) {
-        const { metadata, status }: V1StatefulSet = await apps.readNamespacedStatefulSet({ name, namespace });
-        // The controller creates a revision only for a template that it has seen.
-        if (status?.observedGeneration === metadata!.generation) {
-            const value = String(metadata!.generation! + 1);
-            const path = `/metadata/annotations/${STAMP.replace("/", "~1")}`;
-            const body = [path, `/spec/template${path}`].map((each) => ({ op: "add", path: each, value }));
-            await apps.patchNamespacedStatefulSet({ name, namespace, body, fieldManager: "etcd-cluster" });
-            return;
-        }
-        await sleep(1000);
+    let set: V1StatefulSet = {};
+    // The controller creates a revision only for a template that it has seen.
+    const isObserved = async (): Promise<boolean> => {
+        set = await apps.readNamespacedStatefulSet({ name, namespace });
+        return set.status?.observedGeneration === set.metadata!.generation;
+    };
+    if (await pollUntil(CONTROLLER_SECONDS, isObserved)) {
+        const value = String(set.metadata!.generation! + 1);
+        const path = `/metadata/annotations/${STAMP.replace("/", "~1")}`;
+        const body = [path, `/spec/template${path}`].map((each) => ({ op: "add", path: each, value }));
+        await apps.patchNamespacedStatefulSet({ name, namespace, body, fieldManager: "etcd-cluster" });
     }
 }

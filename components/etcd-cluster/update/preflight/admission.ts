@@ -4,9 +4,9 @@
  */
 import type { V1Pod, V1StatefulSet } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
-import { setTimeout as sleep } from "timers/promises";
 
 import { PVC_TEMPLATE } from "../../names";
+import { pollUntil } from "../../util/poll";
 import { redacted } from "../../util/redact";
 import { isFinalRefusal, rejectionOf, type ApiServer, type Connect } from "../api/api-server";
 import { quotaShortfall } from "./resource-quota";
@@ -43,11 +43,11 @@ export async function checkAdmission(
         void pulumi.log.warn(redacted(warning, secrets));
         return;
     }
-    for (let passed = 0; passed < WAIT_SECONDS && refusal !== undefined; passed++) {
-        await sleep(1000);
+    const isAdmitted = async (): Promise<boolean> => {
         refusal = await findRefusal();
-    }
-    if (refusal !== undefined) {
+        return refusal === undefined;
+    };
+    if (!(await pollUntil(WAIT_SECONDS, isAdmitted))) {
         const error = `refused, the members were not changed: Kubernetes would not create their new pods: ${refusal}. Fix the cause or revert the change, then run pulumi up again. See docs/troubleshooting.md, 'Kubernetes refuses a pod'.`;
         throw new Error(redacted(error, secrets));
     }

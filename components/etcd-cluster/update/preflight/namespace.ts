@@ -3,8 +3,8 @@
  * and a preview would report nothing. With this check a preview warns, and `pulumi up` stops before it creates anything.
  */
 import * as pulumi from "@pulumi/pulumi";
-import { setTimeout as sleep } from "timers/promises";
 
+import { pollUntil } from "../../util/poll";
 import { rejectionOf, type Connect } from "../api/api-server";
 import { kubectlFor } from "../api/commands";
 
@@ -26,11 +26,8 @@ export async function checkNamespace(connect: Connect, name: string, shown = nam
         );
         return;
     }
-    for (let passed = 0; passed < WAIT_SECONDS; passed++) {
-        await sleep(1000);
-        if (!(await isMissing())) {
-            return;
-        }
+    if (await pollUntil(WAIT_SECONDS, async () => !(await isMissing()))) {
+        return;
     }
     throw new Error(
         `refused, nothing was created: namespace ${shown} does not exist. ${command}\nIf this program creates it, make the cluster depend on that resource.`,

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { setTimeout as sleep } from "timers/promises";
 
 import { namesOf, REFRESHING_UPDATE } from "../../names";
+import { pollUntil } from "../../util/poll";
 import { listJobPods, rejectionOf, tryRequest, type ApiServer, type ObjectReference } from "../api/api-server";
 import { kubectlFor, leftoverError } from "../api/commands";
 import type { Creation, Journal } from "./journal";
@@ -51,13 +52,10 @@ export async function removeLeftover(api: ApiServer, leftover: Leftover, cluster
     if (rejection !== undefined && rejection.reason !== "NotFound") {
         throw leftoverError(api, leftover, `It could not be deleted (${rejection.message}). Once that is fixed:`);
     }
-    for (let passed = 0; passed < DELETION_SECONDS; passed++) {
-        if ((await rejectionOf(api.objects.read(leftover)))?.reason === "NotFound") {
-            return;
-        }
-        await sleep(1000);
+    const isGone = async () => (await rejectionOf(api.objects.read(leftover)))?.reason === "NotFound";
+    if (!(await pollUntil(DELETION_SECONDS, isGone))) {
+        throw leftoverError(api, leftover, "Its deletion has not finished. If that is because a node is down:");
     }
-    throw leftoverError(api, leftover, "Its deletion has not finished. If that is because a node is down:");
 }
 
 /** A restore may have stopped client writes, or the members. It ends by itself, at the latest at its deadline. */
