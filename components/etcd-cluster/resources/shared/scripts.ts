@@ -43,7 +43,7 @@ export function scriptsFor(workload: Workload): Scripts {
 }
 
 /** macOS keeps a file's attributes in `._NAME` on file systems that cannot store them. */
-const isScript = (file: string): boolean => /\.(sh|txt)$/.test(file) && !path.basename(file).startsWith(".");
+const isScript = (file: string): boolean => file.endsWith(".sh") && !path.basename(file).startsWith(".");
 
 /** A copy on Windows may have CRLF line endings, which the shell cannot run. */
 const readScript = (file: string): string =>

@@ -36,7 +36,7 @@ rollback_prepare() {
     cluster_state_read && [ "$(cluster_state_get recover-from)" = "$RECOVERY" ]
 }
 
-# rollback_check_members: whether all pods run the current scripts. Older scripts would ignore rollback_claim.
+# rollback_check_members: whether all pods run the newest revision. The scripts of another one may ignore rollback_claim.
 rollback_check_members() {
     WHY='some members have not been restarted for an earlier change. Finish it with pulumi up, and then roll back. If you have set recoverFrom and recoverSnapshot, unset them first'
     if ! pods_read; then

@@ -29,7 +29,7 @@ veto_period_is_over() {
         *) since='' ;;
     esac
     if ! clock_is_valid "$since"; then
-        # A leader that runs older scripts can only veto an announced request.
+        # Halfway through the upgrade from format 1, the quorum may be pods that can only veto an announced request.
         if [ "$(cluster_state_get announced)" != "$REQUEST" ] && ! veto_announce "$REQUEST"; then
             file_write "$STATE_DIR/recovery-since" held
             log_reason wait-recovery-blocked "RECOVERY from $subject is waiting: it cannot be announced in ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
@@ -52,8 +52,8 @@ veto_is_impossible() {
     [ "$STS_REPLICAS" -gt 0 ]
 }
 
-# veto_announce REQUEST: copies REQUEST to an annotation of the ConfigMap, for older scripts that do not read the request
-# ConfigMap.
+# veto_announce REQUEST: copies REQUEST to an annotation of the ConfigMap, where pods of format 1 look for it. A refusal until
+# they are upgraded would leave a half-upgraded cluster that has lost its quorum without a recovery.
 veto_announce() {
     cluster_state_patch "{\"metadata\":{\"annotations\":{\"$RECOVER_FROM\":\"$1\"}}}"
 }
@@ -63,8 +63,8 @@ veto_clear_announcement() {
     cluster_state_patch "{\"metadata\":{\"annotations\":{\"$RECOVER_FROM\":null}}}"
 }
 
-# veto_clear_stale_announcement: removes an announcement that is not pending, because older scripts would act on it. Does nothing
-# without a request ConfigMap: an older program makes its requests through this same annotation.
+# veto_clear_stale_announcement: removes an announcement that is not pending, because pods of format 1 would act on it. Does nothing
+# without a request ConfigMap: format 1 makes its requests through this same annotation.
 veto_clear_stale_announcement() {
     local announced
     announced=$(cluster_state_get announced)
