@@ -24,7 +24,7 @@ export default tseslint.config(
         rules: { "no-restricted-imports": ["error", { patterns: ["**/tests/**"] }] },
     },
     {
-        files: ["archiver/**/*.ts", "cli/**/*.ts", "components/**/*.ts", "stacks/**/*.ts"],
+        files: ["{archiver,cli,components,etcd-client,stacks}/**/*.ts"],
         rules: {
             "no-restricted-syntax": [
                 "error",
@@ -47,12 +47,12 @@ export default tseslint.config(
     { files: ["**/*.cjs", "cli/bin/etcd-cluster"], rules: { "@typescript-eslint/no-require-imports": "off" } },
     {
         // A component that prints bypasses the engine; pulumi.log reaches every front end.
-        files: ["archiver/**/*.ts", "components/**/*.ts", "stacks/**/*.ts", "index.ts"],
+        files: ["{archiver,components,etcd-client,stacks}/**/*.ts", "index.ts"],
         rules: { "no-console": "error" },
     },
     {
         // The compiler accepts any value in a template string or a condition, even one that may be an Output.
-        files: ["archiver/**/*.ts", "components/etcd-cluster/**/*.ts"],
+        files: ["{archiver,components/etcd-cluster,etcd-client}/**/*.ts"],
         languageOptions: { parserOptions: { projectService: true } },
         rules: {
             "@typescript-eslint/restrict-template-expressions": "error",

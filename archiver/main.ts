@@ -1,6 +1,6 @@
 /**
  * The program behind continuous backups. The component packs it into one file, which runs in the official Node.js image.
- * It imports nothing from outside this directory but Node.js and protobufjs.
+ * It imports nothing from outside this directory but Node.js and etcd-client/.
  */
 import { courier } from "./commands/courier";
 import { printHistory } from "./commands/history";
@@ -8,18 +8,18 @@ import { apply, compare } from "./commands/prefix";
 import { printPoint, printWindows } from "./commands/queries";
 import { record } from "./commands/record";
 import { restore } from "./commands/restore";
-import { END, EXIT_NOT_RESTORABLE } from "./protocol";
+import { END, EXIT_NOT_RESTORABLE, type Queries, type Query } from "./contract";
 import { NotRestorable } from "./replay/target";
 import { errorMessage } from "./support";
 
-const COMMANDS: Record<string, (...args: string[]) => Promise<void>> = {
-    restore,
+const QUERIES: { [Q in Query]: (...args: Queries[Q]["args"]) => Promise<void> } = {
     windows: printWindows,
     resolve: printPoint,
     history: printHistory,
     compare,
     apply,
 };
+const COMMANDS = { ...QUERIES, restore } as Record<string, (...args: string[]) => Promise<void>>;
 
 const [name = "", ...args] = process.argv.slice(2);
 if (name === "record") {

@@ -1,4 +1,5 @@
 /** `history`: one key's changes, from the segments and then from the members. It logs every range that it could not read. */
+import { decodeEvent } from "../../etcd-client/messages";
 import { endOfRun, type Contents, type Segment } from "../catalogue/histories";
 import type { Moment } from "../catalogue/names";
 import { HOURS_AT_ONCE } from "../contents/archive";
@@ -6,8 +7,6 @@ import { isBefore, listDirectories, listOverview } from "../contents/listing";
 import { readRevisions, type Revision } from "../contents/segments";
 import { fetchUsable } from "../contents/usable";
 import { withMember } from "../etcd/members";
-import { decodeEvent } from "../etcd/messages";
-import type { KeyChange } from "../protocol";
 import { Watch } from "../record/watch";
 import { log, errorMessage, formatTime, SECOND, Timer } from "../support";
 import { emit } from "./queries";
@@ -30,7 +29,7 @@ export async function printHistory(encodedKey: string, clusterId: string, since:
         const candidates = events.filter((event) => time >= Number(since) && event.includes(key));
         for (const { isDelete, kv } of candidates.map(decodeEvent).filter((event) => event.kv.key.equals(key))) {
             const value = isDelete ? undefined : kv.value.toString("base64");
-            await emit({ revision, time, value, lease: kv.lease === "0" ? undefined : kv.lease } satisfies KeyChange);
+            await emit<"history">({ revision, time, value, lease: kv.lease === "0" ? undefined : kv.lease });
         }
     };
     let end: number | undefined;

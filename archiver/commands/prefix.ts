@@ -2,11 +2,11 @@
 import { createInterface } from "readline";
 import { setTimeout as sleep } from "timers/promises";
 
+import type { Connection } from "../../etcd-client/connection";
+import { MOD_REVISION, NUL, type KeyValue } from "../../etcd-client/messages";
 import { listAround } from "../contents/archive";
-import type { Connection } from "../etcd/connection";
+import { estimateGrowth, USABLE_QUOTA, type Applied, type Difference } from "../contract";
 import { withMember } from "../etcd/members";
-import { MOD_REVISION, NUL, type KeyValue } from "../etcd/messages";
-import { estimateGrowth, USABLE_QUOTA, type Applied, type Difference } from "../protocol";
 import { withPastKeys, type PastKey } from "../replay/past-keys";
 import { resolve, parseTarget } from "../replay/target";
 import { log, MINUTE } from "../support";
@@ -35,13 +35,13 @@ async function printDifferences(old: Iterator<PastKey>, current: AsyncIterator<K
         const then = order <= 0 ? a : undefined;
         const now = order >= 0 ? b : undefined;
         if (!then || !now || !then.value.equals(now.value)) {
-            await emit({
+            await emit<"compare">({
                 key: (then ?? now)!.key.toString("base64"),
                 past: then?.value.toString("base64"),
                 current: now?.value.toString("base64"),
                 modRevision: now?.modRevision ?? "0",
                 hasLease: [then, now].some((kv) => kv !== undefined && kv.lease !== "0") || undefined,
-            } satisfies Difference);
+            });
         }
         if (then) {
             a = await next(old);
@@ -84,7 +84,7 @@ export function apply(clusterId: string, quota = "Infinity"): Promise<void> {
             throw new Error("the cluster was restored since the comparison");
         }
         const reserve = spaceGuard(etcd, USABLE_QUOTA * Number(quota));
-        const flush = async (batch: Difference[]) => emit(await reserve(batch).then(() => write(etcd, batch)));
+        const flush = async (batch: Difference[]) => emit<"apply">(await reserve(batch).then(() => write(etcd, batch)));
         let batch: Difference[] = [];
         let bytes = 0;
         for await (const line of createInterface({ input: process.stdin })) {

@@ -5,13 +5,13 @@ import { REASONS, type Contents } from "../catalogue/histories";
 import { formatPointName, type Moment } from "../catalogue/names";
 import { findWindows } from "../catalogue/windows";
 import { listAround, listOutline } from "../contents/archive";
-import type { ArchiveStatus, ListedPoint, ListedWindow } from "../protocol";
+import type { ArchiveStatus, ListedPoint, Queries, Query } from "../contract";
 import { fetchBaseLoginWarnings } from "../replay/logins";
 import { candidateBases } from "../replay/point";
 import { resolve, parseTarget, warningFor } from "../replay/target";
 import { formatTime, MINUTE, statusPort } from "../support";
 
-export async function emit(value: object): Promise<void> {
+export async function emit<Q extends Query>(value: Queries[Q]["result"]): Promise<void> {
     if (!process.stdout.write(`${JSON.stringify(value)}\n`)) {
         await once(process.stdout, "drain");
     }
@@ -32,7 +32,7 @@ export async function printWindows(): Promise<void> {
     for (const { history, from, to } of histories.flatMap(findWindows)) {
         const listed = (moment: Moment): ListedPoint => ({ ...moment, name: formatPointName(moment, history.id) });
         const { clusterId, reason } = history;
-        await emit({ clusterId, from: listed(from), to: listed(to), reason: REASONS[reason] } satisfies ListedWindow);
+        await emit<"windows">({ clusterId, from: listed(from), to: listed(to), reason: REASONS[reason] });
     }
 }
 
@@ -42,5 +42,5 @@ export async function printPoint(selector: string, ...clusterIds: string[]): Pro
     const point = await resolve(await withStatus(() => listAround(parseTarget(absolute))), absolute, ...clusterIds);
     const { name, revision, time } = point;
     const warnings = [warningFor(point) ?? [], await fetchBaseLoginWarnings(candidateBases(point)[0]!, point)].flat();
-    await emit({ name, revision, time, warning: warnings.join(". ") || undefined } satisfies ListedPoint);
+    await emit<"resolve">({ name, revision, time, warning: warnings.join(". ") || undefined });
 }

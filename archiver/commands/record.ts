@@ -7,7 +7,7 @@ import { REASONS } from "../catalogue/histories";
 import { listOutline } from "../contents/archive";
 import { pruneHourCache } from "../contents/outline";
 import { BrokenSegment, Damage } from "../contents/segments";
-import type { ArchiveStatus } from "../protocol";
+import type { ArchiveStatus } from "../contract";
 import { Audit, StoreLoss } from "../record/audit";
 import { Bases } from "../record/bases";
 import { formatMetrics } from "../record/metrics";

@@ -5,8 +5,8 @@ import * as zlib from "zlib";
 
 import { parse } from "protobufjs";
 
+import { decode, encode } from "../../etcd-client/messages";
 import { endOfRun, type History, type Segment } from "../catalogue/histories";
-import { decode, encode } from "../etcd/messages";
 import { download, requireContent, read } from "../store/client";
 import { SECOND } from "../support";
 

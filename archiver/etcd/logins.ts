@@ -1,6 +1,6 @@
 /** Users and roles. A watch does not report them, and the API does not reveal passwords, so only a base can restore them. */
+import type { Connection } from "../../etcd-client/connection";
 import { SECOND } from "../support";
-import type { Connection } from "./connection";
 
 export const LOGINS_INTERVAL = 5 * SECOND;
 

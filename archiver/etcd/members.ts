@@ -1,8 +1,8 @@
 /** Connects to the live members as root. The password and certificates are read each time, because they are rotated in place. */
 import * as fs from "fs";
 
+import { Connection } from "../../etcd-client/connection";
 import { errorMessage, variable } from "../support";
-import { Connection } from "./connection";
 
 function connectTo(url: string): Promise<Connection> {
     const file = (name: string) => fs.readFileSync(variable(`ETCDCTL_${name}`));

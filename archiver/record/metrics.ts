@@ -1,5 +1,5 @@
 /** The archiver's state in the text format of Prometheus. A timestamp of 0 means never. */
-import type { ArchiveStatus } from "../protocol";
+import type { ArchiveStatus } from "../contract";
 import { SECOND, variable } from "../support";
 
 export function formatMetrics(status: ArchiveStatus): string {

@@ -2,14 +2,14 @@
 import * as fs from "fs";
 import { setTimeout as sleep } from "timers/promises";
 
+import type { Connection } from "../../etcd-client/connection";
+import { decodeEvent } from "../../etcd-client/messages";
 import { loginsPath, newHistory, REASONS, type Reason } from "../catalogue/histories";
 import type { Moment } from "../catalogue/names";
 import { listHistories, listSince } from "../contents/listing";
 import { earliestTime, readFirstIntact, TOLERANCE, UNANSWERED, type Revision } from "../contents/segments";
-import type { Connection } from "../etcd/connection";
 import { fetchAuthRevision, LOGINS_INTERVAL, readLogins } from "../etcd/logins";
 import { connect } from "../etcd/members";
-import { decodeEvent } from "../etcd/messages";
 import { call } from "../store/client";
 import { inDirectory } from "../store/scripts";
 import { StoreError } from "../store/wire";

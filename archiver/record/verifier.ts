@@ -1,11 +1,11 @@
 /** Replays the store's new segments onto a local copy of the database, and compares that copy with the members. */
 import * as fs from "fs";
 
+import type { Connection } from "../../etcd-client/connection";
 import { replayWork, type History, type Segment } from "../catalogue/histories";
 import type { Backup, Moment } from "../catalogue/names";
 import { listSince } from "../contents/listing";
 import { Damage } from "../contents/segments";
-import type { Connection } from "../etcd/connection";
 import { withMember } from "../etcd/members";
 import type { Leases } from "../replay/leases";
 import { Replayer } from "../replay/replayer";

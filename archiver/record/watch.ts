@@ -4,8 +4,8 @@
  * Fragments bound the memory of a catch-up, in which one response holds up to 1,000 revisions. But etcd takes quadratic time to
  * split many small events, a minute for a deletion of 100,000 keys. So a watch that has caught up asks for none.
  */
-import { TooLarge, type Connection } from "../etcd/connection";
-import { decodeEvent, NUL } from "../etcd/messages";
+import { TooLarge, type Connection } from "../../etcd-client/connection";
+import { decodeEvent, NUL } from "../../etcd-client/messages";
 import type { Change } from "../etcd/snapshot-file";
 import { ignoring, MINUTE, SECOND, Timer } from "../support";
 

@@ -1,9 +1,9 @@
 /** Collects the revisions of one history into segments. */
 import { setTimeout as sleep } from "timers/promises";
 
+import { decodeEvent } from "../../etcd-client/messages";
 import { segmentPath, replayWork, type History } from "../catalogue/histories";
 import { hashEvents, earliestTime, pack, sha256, UNANSWERED, type Revision } from "../contents/segments";
-import { decodeEvent } from "../etcd/messages";
 import { SECOND, Timer } from "../support";
 import type { Outbox } from "./outbox";
 

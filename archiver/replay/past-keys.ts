@@ -4,9 +4,9 @@
  */
 import * as fs from "fs";
 
+import { decodeEvent, type KeyValue } from "../../etcd-client/messages";
 import { withBase } from "../contents/base";
 import { readRevisions } from "../contents/segments";
-import { decodeEvent, type KeyValue } from "../etcd/messages";
 import { withSnapshot, type SnapshotFile } from "../etcd/snapshot-file";
 import { inDirectory } from "../store/scripts";
 import { loadBestBase, progressReporter, type Progress } from "./point";

@@ -4,8 +4,8 @@
  */
 import * as net from "net";
 
-import { PREFIX_BYTES, type Connection } from "../etcd/connection";
-import { decode, encode, messageType, type Method, type Responses } from "../etcd/messages";
+import { PREFIX_BYTES, type Connection } from "../../etcd-client/connection";
+import { decode, encode, messageType, type Method, type Responses } from "../../etcd-client/messages";
 import { ignoring, MINUTE } from "../support";
 
 const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");

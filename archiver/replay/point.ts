@@ -1,7 +1,7 @@
 /** Rebuilds the data of a point in a temporary etcd. */
+import type { Connection } from "../../etcd-client/connection";
 import type { Backup } from "../catalogue/names";
 import { findWindows } from "../catalogue/windows";
-import type { Connection } from "../etcd/connection";
 import { readLogins } from "../etcd/logins";
 import { inDirectory } from "../store/scripts";
 import { errorMessage, SECOND, Timer } from "../support";

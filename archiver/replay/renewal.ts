@@ -8,8 +8,8 @@ import { setTimeout as sleep } from "timers/promises";
 
 import { parse } from "protobufjs";
 
-import type { Connection } from "../etcd/connection";
-import { encode } from "../etcd/messages";
+import type { Connection } from "../../etcd-client/connection";
+import { encode } from "../../etcd-client/messages";
 import { MINUTE, SECOND, Timer } from "../support";
 
 const RAFT_MESSAGE = parse(`syntax = "proto3";

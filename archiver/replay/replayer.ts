@@ -1,10 +1,10 @@
 /** Applies each revision as one transaction, so that the keys get the revisions and versions that they had. */
 import { setTimeout as sleep } from "timers/promises";
 
+import type { Connection } from "../../etcd-client/connection";
+import { decodeEvent } from "../../etcd-client/messages";
 import type { History, Segment } from "../catalogue/histories";
 import { BrokenSegment, Damage, readFirstIntact, readRevisions, UNANSWERED } from "../contents/segments";
-import type { Connection } from "../etcd/connection";
-import { decodeEvent } from "../etcd/messages";
 import { errorMessage, ignoring, MINUTE, SECOND, Timer } from "../support";
 import type { Leases } from "./leases";
 import { Pipeline } from "./pipeline";

@@ -8,9 +8,9 @@ import * as path from "path";
 import { setTimeout as sleep } from "timers/promises";
 import { promisify } from "util";
 
+import { Connection } from "../../etcd-client/connection";
 import type { Backup } from "../catalogue/names";
 import { withBase } from "../contents/base";
-import { Connection } from "../etcd/connection";
 import { fetchAuthRevision } from "../etcd/logins";
 import { withSnapshot } from "../etcd/snapshot-file";
 import { errorMessage, MINUTE, Timer } from "../support";

@@ -1,5 +1,5 @@
 /** Turns revisions into transactions that can be in flight together. */
-import { encode, MOD_REVISION, NUL, messageType, type Event } from "../etcd/messages";
+import { encode, MOD_REVISION, NUL, messageType, type Event } from "../../etcd-client/messages";
 import { MAX_REQUEST_BYTES } from "./pipeline";
 
 /** The most steps in flight. etcd passes them to Raft in nearly their order, so about one in a hundred must be sent again. */

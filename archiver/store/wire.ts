@@ -2,7 +2,7 @@
 import type { Socket } from "net";
 import * as v8 from "v8";
 
-import { addPrefix, FrameReader } from "../frames";
+import { addPrefix, FrameReader } from "../../etcd-client/frames";
 import { workPath } from "../support";
 
 export const socketPath = (): string => workPath("courier", "socket");

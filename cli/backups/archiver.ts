@@ -4,7 +4,15 @@ import { Readable } from "stream";
 
 import type { V1Pod } from "@kubernetes/client-node";
 
-import { END, EXIT_NOT_RESTORABLE, type ListedPoint, type ListedWindow } from "../../archiver/protocol";
+import {
+    ARCHIVER_SCRIPT,
+    END,
+    EXIT_NOT_RESTORABLE,
+    type ListedPoint,
+    type ListedWindow,
+    type Queries,
+    type Query,
+} from "../../archiver/contract";
 import { ARCHIVER_CONTAINER, millisecondsIn, pointSelector } from "../../components/etcd-cluster/for-cli";
 import { endingWithInput } from "../cluster/cluster";
 import { extractError, waitForExit } from "../cluster/kubectl";
@@ -31,8 +39,13 @@ export function inArchiver(pod: string, command: string[], flags: string[] = [])
     return ["exec", ...flags, pod, `--container=${ARCHIVER_CONTAINER}`, "--", ...command];
 }
 
-/** Runs a command of the archiver's program, shows its progress, and yields its results. */
-export async function* query<T>(view: Objects, args: string[], input?: Readable): AsyncGenerator<T> {
+/** Runs a query of the archiver's program, shows its progress, and yields its results. */
+export async function* query<Q extends Query>(
+    view: Objects,
+    name: Q,
+    args: Queries[Q]["args"],
+    input?: Readable,
+): AsyncGenerator<Queries[Q]["result"]> {
     const { cluster } = view;
     if (!isContinuous(view)) {
         throw new Refusal(
@@ -43,7 +56,7 @@ export async function* query<T>(view: Objects, args: string[], input?: Readable)
     if (!pod) {
         throw new Error(`the archiver is not running. Next: ${cluster.command("doctor")}`);
     }
-    const script = ["/scripts/backup/archiver.sh", ...args];
+    const script = [`/scripts/${ARCHIVER_SCRIPT}`, name, ...args];
     const command = ["/toolbox/sh", ...(input ? script : endingWithInput(script))];
     const child = cluster.kubectl.start(inArchiver(pod, command, ["--stdin"]), "pipe");
     const status = waitForExit(child);
@@ -62,7 +75,7 @@ export async function* query<T>(view: Objects, args: string[], input?: Readable)
     for await (const line of createInterface({ input: child.stdout! })) {
         isComplete = line === END;
         if (!isComplete) {
-            yield JSON.parse(line) as T;
+            yield JSON.parse(line) as Queries[Q]["result"];
         }
     }
     const code = await status;
@@ -74,7 +87,7 @@ export async function* query<T>(view: Objects, args: string[], input?: Readable)
 
 export const all = <T>(results: AsyncIterable<T>): Promise<T[]> => Readable.from(results).toArray();
 
-export const listWindows = (view: Objects): Promise<ListedWindow[]> => all(query<ListedWindow>(view, ["windows"]));
+export const listWindows = (view: Objects): Promise<ListedWindow[]> => all(query(view, "windows", []));
 
 export const recordedClusterId = ({ state }: View): string =>
     /^[0-9a-f]+$/.test(state?.formed ?? "") ? state!.formed! : "none";
@@ -98,8 +111,8 @@ export async function resolvePoint(view: View, target: string): Promise<ListedPo
             `${text} is neither latest, nor a revision, nor a time with its zone such as 2026-11-27T03:00:00Z, nor a duration such as 10m, nor the name of a point. For the possible ones, run: ${view.cluster.command("backup list")}`,
         );
     }
-    const request = ["resolve", selector, recordedClusterId(view), ...previousClusterIds(view)];
-    return (await all(query<ListedPoint>(view, request)))[0]!;
+    const [point] = await all(query(view, "resolve", [selector, recordedClusterId(view), ...previousClusterIds(view)]));
+    return point!;
 }
 
 export const describePoint = ({ revision, time, warning }: ListedPoint): string =>

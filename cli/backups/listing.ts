@@ -4,40 +4,49 @@
  */
 import { setTimeout as sleep } from "timers/promises";
 
-import type { V1Job, V1Pod, V1PodTemplate } from "@kubernetes/client-node";
+import type { V1Job, V1Pod } from "@kubernetes/client-node";
 
-import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
+import {
+    LISTING_CONTAINER,
+    parseListing,
+    REFRESHING_UPDATE,
+    type BackupListing,
+    type ListingQuery,
+} from "../../components/etcd-cluster/for-cli";
 import { inheritedAnnotations } from "../cluster/annotations";
 import type { Cluster } from "../cluster/cluster";
+import { copyPodTemplate } from "../cluster/job-template";
 import { succeeding } from "../cluster/kubectl";
 import { findPodFailure, pollJob } from "../cluster/pods";
-import { copyPodTemplate } from "../recovery/job-template";
 import { formatAge, log, logOnce } from "../terminal/output";
 
 /** In milliseconds: how long the pod may take to start and to finish, and the time between polls. */
 const LIMITS = { start: 180_000, finish: 900_000, poll: 1000 };
 type Limits = typeof LIMITS;
 
-const CONTAINER = "list-backups";
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** Runs list.sh in a Job and returns its log. Deletes the Job afterwards, even after a failure or Ctrl-C. */
-export async function readListing(cluster: Cluster, bases: "all" | "newest" = "all", limits = LIMITS): Promise<string> {
+/** Runs list.sh in a Job and returns its answer. Deletes the Job afterwards, even after a failure or Ctrl-C. */
+export async function readListing(cluster: Cluster, query: ListingQuery, limits = LIMITS): Promise<BackupListing> {
     const { kubectl } = cluster;
-    const template = await readTemplate(cluster, cluster.names.backupList);
-    const container = template.template?.spec?.containers?.find(({ name }) => name === CONTAINER);
-    container?.env?.push({ name: "BASES", value: bases });
+    const template = await cluster.get<V1Job>("job", cluster.names.backupList);
+    if (!template) {
+        throw new Error(
+            `Job ${cluster.names.backupList} does not exist. Set backup to the store that you want to list, then run pulumi up. If backup is set, the Job was deleted, so run ${REFRESHING_UPDATE}. See docs/backups.md, 'Enable backups'.`,
+        );
+    }
     // With the template's name as its prefix, the Job's name could exceed the 63 characters of a label.
     const name = `${cluster.name}-list-${Date.now().toString(36)}`;
     const interrupted = new AbortController();
     const interrupt = () => interrupted.abort();
     SIGNALS.forEach((signal) => process.on(signal, interrupt));
     try {
-        const input = JSON.stringify(buildListingJob(name, template, limits));
+        const input = JSON.stringify(buildListingJob(name, template, query, limits));
         await succeeding(kubectl.run(["create", "--filename", "-"], { input }), `create Job ${name}`);
         log(`- Job ${name} is reading the store`);
         const pod = await waitForPod(cluster, name, limits, interrupted.signal);
-        return await succeeding(kubectl.run(["logs", pod, "--container", CONTAINER]), `read the log of pod ${pod}`);
+        const logs = kubectl.run(["logs", pod, "--container", LISTING_CONTAINER]);
+        return parseListing(await succeeding(logs, `read the log of pod ${pod}`));
     } finally {
         const { status, stderr } = await kubectl.run(["delete", "job", name, "--ignore-not-found", "--wait=false"]);
         if (status !== 0) {
@@ -47,31 +56,18 @@ export async function readListing(cluster: Cluster, bases: "all" | "newest" = "a
     }
 }
 
-/** The pod template of the suspended Job `name`. A stack that an earlier version last updated has a PodTemplate instead. */
-async function readTemplate({ kubectl }: Cluster, name: string): Promise<V1PodTemplate> {
-    const read = (kind: string) => kubectl.run(["get", kind, name, "--ignore-not-found", "--output", "json"]);
-    const job = await succeeding(read("job"), `read Job ${name}`);
-    if (job.trim() !== "") {
-        const found = JSON.parse(job) as V1Job;
-        return { metadata: found.metadata, template: copyPodTemplate(found) };
-    }
-    const { stdout: template } = await read("podtemplate");
-    if (template.trim() === "") {
-        throw new Error(
-            `Job ${name} does not exist. Set backup to the store that you want to list, then run pulumi up. If backup is set, the Job was deleted, so run ${REFRESHING_UPDATE}. See docs/backups.md, 'Enable backups'.`,
-        );
-    }
-    return JSON.parse(template) as V1PodTemplate;
-}
-
 /** The deadline and the TTL remove the Job if this process is killed. */
-function buildListingJob(name: string, { metadata, template }: V1PodTemplate, limits: Limits): V1Job {
+function buildListingJob(name: string, suspended: V1Job, query: ListingQuery, limits: Limits): V1Job {
+    const { metadata } = suspended;
+    const template = copyPodTemplate(suspended);
+    const container = template.spec?.containers?.find(({ name }) => name === LISTING_CONTAINER);
+    container?.env?.push(...Object.entries(query).map(([name, value]) => ({ name, value })));
     const activeDeadlineSeconds = Math.ceil(limits.finish / 1000) + 60;
     return {
         apiVersion: "batch/v1",
         kind: "Job",
         metadata: { name, labels: metadata?.labels, annotations: inheritedAnnotations(metadata) },
-        spec: { backoffLimit: 0, activeDeadlineSeconds, ttlSecondsAfterFinished: 300, template: template! },
+        spec: { backoffLimit: 0, activeDeadlineSeconds, ttlSecondsAfterFinished: 300, template },
     };
 }
 

@@ -1,38 +1,10 @@
-/**
- * Formats the output of scripts/backup/list.sh. Anyone who can write to the store chooses its paths and manifests, so no value
- * reaches the terminal unchecked.
- */
-import type { Candidate } from "../../archiver/catalogue/choice";
-import { byAge, parseManifest, parsePointName, formatStamp, type Manifest } from "../../archiver/catalogue/names";
+/** The table of `backup list`. Anyone who can write to the store chooses its values, so none reaches the terminal unchecked. */
+import { parsePointName } from "../../archiver/contract";
+import type { ListedBackup } from "../../components/etcd-cluster/for-cli";
 import { formatSize, table } from "../terminal/output";
 
-/** "backup CLUSTER/CLUSTER-ID/NAME MANIFEST" */
-const LINE = /^backup ([^ /]+)\/([0-9a-f]+)\/([^ ]+)(?: (.*))?$/s;
 const UNKNOWN = "unknown";
 const MAX_CELL_LENGTH = 100;
-
-/** Every field but `manifest` comes from the backup's path, which a restore also chooses by. */
-export interface ListedBackup extends Candidate {
-    time: string;
-    revision: string;
-    /** Undefined if the manifest is not a JSON object. */
-    manifest?: Manifest;
-}
-
-/** The backups in the pod's log, oldest first. */
-export function parseBackups(log: string): ListedBackup[] {
-    const found = log.split("\n").flatMap((line) => {
-        const [, cluster = "", clusterId = "", name = "", json = ""] = LINE.exec(line) ?? [];
-        const point = parsePointName(name);
-        return point ? [{ cluster, clusterId, name, time: point.time, revision: point.revision, json }] : [];
-    });
-    return found.sort(byAge).map(({ time, revision, json, ...path }) => ({
-        ...path,
-        time: formatStamp(time),
-        revision: String(revision),
-        manifest: parseManifest(json),
-    }));
-}
 
 /** Formats an untrusted value without spaces, so that it cannot pose as the text after it. */
 function word(value: unknown): string {

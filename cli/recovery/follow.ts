@@ -1,5 +1,5 @@
 /** Follows a request until the cluster serves again. The pods decide; this only watches, and deletes the volumes that the user named. */
-import { parseBackupName } from "../../archiver/catalogue/names";
+import { parseBackupName } from "../../archiver/contract";
 import type { Cluster } from "../cluster/cluster";
 import { isHealthy, quorumSurvives } from "../cluster/evidence";
 import { disrupt } from "../cluster/lock";

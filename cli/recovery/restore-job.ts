@@ -3,13 +3,13 @@ import type { KubernetesObject, V1Job } from "@kubernetes/client-node";
 
 import { inheritedAnnotations } from "../cluster/annotations";
 import type { Cluster } from "../cluster/cluster";
+import { copyPodTemplate } from "../cluster/job-template";
 import { succeeding } from "../cluster/kubectl";
 import { allContainers } from "../cluster/pods";
 import { ownedBy, REQUEST, type Request } from "../cluster/recovery-request";
 import { findObject, type View } from "../cluster/view";
 import { refuseWithoutTemplates } from "../diagnosis/templates";
 import { printable } from "../terminal/output";
-import { copyPodTemplate } from "./job-template";
 
 /** Removes a finished Job whose command was killed. */
 const TTL_SECONDS = 3600;

@@ -1,4 +1,5 @@
 /** All that the command `etcd-cluster` uses of the component. Nothing here loads the Pulumi SDK, which takes seconds. */
+export * from "./contract/backup-listing";
 export * from "./contract/version";
 export * from "./names";
 export type { PublishedSettings } from "./resources/rollout/published-settings";

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { randomBytes } from "crypto";
 import * as fs from "fs";
 
-import type { Connection } from "../../archiver/etcd/connection";
+import type { Connection } from "../../etcd-client/connection";
 import { loginChanges, readLogins } from "../../archiver/etcd/logins";
-import { NUL } from "../../archiver/etcd/messages";
+import { NUL } from "../../etcd-client/messages";
 import { SnapshotFile, type Change } from "../../archiver/etcd/snapshot-file";
 import { Compacted, Watch } from "../../archiver/record/watch";
 import { downloadSnapshot } from "../../cli/features/migrate/chart/tunnel";

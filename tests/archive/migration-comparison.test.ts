@@ -1,8 +1,8 @@
 // The comparison of a migration's source with its copy, on every etcd version. archiver/etcd/README.md lists what it relies on.
 import assert from "node:assert/strict";
 
-import type { Connection } from "../../archiver/etcd/connection";
-import type { KeyValue } from "../../archiver/etcd/messages";
+import type { Connection } from "../../etcd-client/connection";
+import type { KeyValue } from "../../etcd-client/messages";
 import { all } from "../../cli/backups/archiver";
 import { compareKeys, deleteUnchanged, findEndedLeases, listKeys } from "../../cli/features/migrate/chart/differences";
 import { isFrozen, setFrozen } from "../../cli/features/migrate/chart/freeze";

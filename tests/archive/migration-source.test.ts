@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { once } from "events";
 import * as http2 from "http2";
 
-import { NUL } from "../../archiver/etcd/messages";
+import { NUL } from "../../etcd-client/messages";
 import { isFrozen, setFrozen } from "../../cli/features/migrate/chart/freeze";
 import { trafficBetween, type Traffic } from "../../cli/features/migrate/chart/traffic";
 import { must } from "../../tools/support/run";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
-import type { Connection } from "../../archiver/etcd/connection";
+import type { Connection } from "../../etcd-client/connection";
 import { Leases } from "../../archiver/replay/leases";
 import { withScratch } from "../../archiver/replay/scratch";
 import { Members, VERSIONS } from "../support/archive/members";

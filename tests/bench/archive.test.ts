@@ -2,8 +2,8 @@
 import { randomBytes } from "crypto";
 import * as fs from "fs";
 
-import { Connection } from "../../archiver/etcd/connection";
-import type { ArchiveStatus } from "../../archiver/protocol";
+import { Connection } from "../../etcd-client/connection";
+import type { ArchiveStatus } from "../../archiver/contract";
 import { peakMemoryOf, Site, type Pod } from "../support/archive/archiver";
 import { PacedWrites } from "../support/archive/load";
 import { login } from "../support/shell/client";

@@ -4,8 +4,8 @@ import { randomBytes } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
-import { Connection } from "../../archiver/etcd/connection";
-import { encode, messageType } from "../../archiver/etcd/messages";
+import { Connection } from "../../etcd-client/connection";
+import { encode, messageType } from "../../etcd-client/messages";
 import { Pipeline } from "../../archiver/replay/pipeline";
 import { must } from "../../tools/support/run";
 import { Site, type Pod } from "../support/archive/archiver";

@@ -9,6 +9,11 @@ describe("the archiver's launcher", () => {
         const { out } = shell.run('chmod +x "$DATA_ROOT/node"; PATH=$DATA_ROOT:$PATH; echo $$; main record');
         assert.deepEqual(out, [out[0], `${out[0]} --max-semi-space-size=2 /archiver/main.js record`]);
     });
+
+    it("fetches the status without Node.js", () => {
+        const { out } = step("backup/archiver").run('sh "$SCRIPTS_DIR/backup/archiver.sh" status 2>&1 || true');
+        assert.match(out.join(), /^wget: can't connect to remote host \(127\.0\.0\.1\)/);
+    });
 });
 
 describe("rclone for the archiver", () => {

@@ -6,7 +6,7 @@ import * as fs from "fs";
 import * as path from "path";
 import { gunzipSync } from "zlib";
 
-import { parseBackups } from "../../cli/backups/table";
+import { parseListing } from "../../components/etcd-cluster/contract/backup-listing";
 import { Backup, Store, type Fetched } from "../support/shell/backup";
 import { Cluster, type ClusterOptions } from "../support/shell/cluster";
 import { environment, imageOf } from "../support/shell/environment";
@@ -233,7 +233,7 @@ describe("restoring from a bucket that two clusters of one name share", () => {
             const list = await Backup.make(cluster, store);
             assert.equal(await list.run("list").finally(() => (store.intercept = () => {})), 0, list.verdict);
             assert.deepEqual(
-                parseBackups(list.pod.log).map(({ manifest }) => manifest?.stack),
+                parseListing(list.pod.log).backups.map(({ manifest }) => manifest?.stack),
                 [undefined, "staging"],
             );
         });

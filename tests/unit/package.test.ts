@@ -65,7 +65,10 @@ describe("the packages", () => {
         it("declares every package that the command, the component and the policy pack import", () => {
             // The program that init writes imports the package itself.
             const declared = { ...root.dependencies, ...root.peerDependencies, "etcd-cluster": "" };
-            assert.deepEqual(missingFrom(declared, importsOf("archiver", "cli", "components", "stacks")), []);
+            assert.deepEqual(
+                missingFrom(declared, importsOf("archiver", "cli", "components", "etcd-client", "stacks")),
+                [],
+            );
         });
 
         it("takes Pulumi's SDKs from the user's project, in ranges that include the tested versions", () => {
@@ -96,7 +99,7 @@ describe("the packages", () => {
 
     describe("the Pulumi package", () => {
         it("declares every package that the component imports", () => {
-            assert.deepEqual(missingFrom(plugin.dependencies, importsOf("archiver", "components")), []);
+            assert.deepEqual(missingFrom(plugin.dependencies, importsOf("archiver", "components", "etcd-client")), []);
         });
 
         it("is no workspace, because Pulumi would install the whole repository's dependencies", () => {
@@ -118,7 +121,7 @@ describe("the packages", () => {
         it("has its imports and its compiler after npm ci --omit=dev", () => {
             const packages = locked(".");
             const needed = [
-                ...importsOf("index.ts", "archiver", "components", "stacks"),
+                ...importsOf("index.ts", "archiver", "components", "etcd-client", "stacks"),
                 "@swc/core",
                 "ts-node",
                 "typescript",

@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { windowTable } from "../../backups/archive-state";
 import { findArchiver, isContinuous, listWindows } from "../../backups/archiver";
 import { readListing } from "../../backups/listing";
-import { parseBackups, backupTable } from "../../backups/table";
+import { backupTable } from "../../backups/table";
 import type { Cluster } from "../../cluster/cluster";
 import { readObjects } from "../../cluster/view";
 import { add } from "../../command-line";
@@ -48,7 +48,7 @@ async function listBackups(cluster: Cluster, options: OutputOptions & { windows?
     // The archiver answers while the listing's Job starts. Its failure is reported after the backups.
     const windows = options.output !== "json" && findArchiver(view) ? listWindows(view) : undefined;
     windows?.catch(() => {});
-    const backups = parseBackups(await readListing(cluster, options.output === "json" ? "all" : "newest"));
+    const { backups } = await readListing(cluster, { BASES: options.output === "json" ? "all" : "newest" });
     if (backups.length > 0 || options.output === "json") {
         print(options, backups, backupTable(backups));
     }

@@ -1,7 +1,7 @@
 /** `history`: a key's changes, from the continuous backups. */
 import { InvalidArgumentError, type Command } from "commander";
 
-import type { KeyChange } from "../../../archiver/protocol";
+import type { KeyChange } from "../../../archiver/contract";
 import { millisecondsIn } from "../../../components/etcd-cluster/for-cli";
 import { previousClusterIds, recordedClusterId, query } from "../../backups/archiver";
 import { base64, shown } from "../../backups/key-text";
@@ -50,7 +50,7 @@ async function history(
     const previousIds = options.clusterId === undefined ? previousClusterIds(view) : [];
     const changes: KeyChange[] = [];
     for (const each of [id, ...previousIds].reverse()) {
-        for await (const change of query<KeyChange>(view, ["history", base64(key), each, String(since)])) {
+        for await (const change of query(view, "history", [base64(key), each, String(since)])) {
             changes.push(change);
         }
     }

@@ -4,7 +4,7 @@ import { createInterface } from "readline";
 import { Readable } from "stream";
 import { pipeline } from "stream/promises";
 
-import type { Difference } from "../../../archiver/protocol";
+import type { Difference } from "../../../archiver/contract";
 import { attempt } from "../../../components/etcd-cluster/for-cli";
 import { UsageError } from "../../terminal/errors";
 

@@ -7,7 +7,7 @@ import { createHash } from "crypto";
 import * as fs from "fs";
 import { Readable } from "stream";
 
-import { estimateGrowth, USABLE_QUOTA, type Applied, type Difference } from "../../../archiver/protocol";
+import { estimateGrowth, USABLE_QUOTA, type Applied } from "../../../archiver/contract";
 import { recordedClusterId, describePoint, query, resolvePoint } from "../../backups/archiver";
 import { base64, shown } from "../../backups/key-text";
 import type { Cluster } from "../../cluster/cluster";
@@ -102,7 +102,7 @@ async function saveComparison(
         };
     }
     const point = await resolvePoint(view, target);
-    await saveDifferences(query<Difference>(view, ["compare", point.name, base64(prefix)]), file);
+    await saveDifferences(query(view, "compare", [point.name, base64(prefix)]), file);
     return {
         source: point.name,
         heading: `This brings all keys that start with ${prefix} back to ${describePoint(point)}:`,
@@ -152,9 +152,10 @@ async function write(view: View, file: string, total: number): Promise<Applied> 
     const result: Applied = { written: 0, conflicts: [] };
     const progress = setInterval(() => log(`  ${result.written} of ${total} keys`), 5000);
     try {
-        for await (const { written, conflicts } of query<Applied>(
+        for await (const { written, conflicts } of query(
             view,
-            ["apply", recordedClusterId(view), String(quotaBytes(view) ?? Infinity)],
+            "apply",
+            [recordedClusterId(view), String(quotaBytes(view) ?? Infinity)],
             Readable.from(requests()),
         )) {
             result.written += written;

@@ -2,12 +2,11 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { chooseBackup } from "../../../archiver/catalogue/choice";
-import { parseBackupName } from "../../../archiver/catalogue/names";
+import { formatStamp, parseBackupName } from "../../../archiver/contract";
+import type { ListedBackup } from "../../../components/etcd-cluster/for-cli";
 import { previousClusterIds, recordedClusterId, describePoint, resolvePoint } from "../../backups/archiver";
 import { readListing } from "../../backups/listing";
 import { checkSnapshot, upload, UPLOADED } from "../../backups/snapshot-file";
-import { parseBackups, type ListedBackup } from "../../backups/table";
 import type { Cluster } from "../../cluster/cluster";
 import { disrupt } from "../../cluster/lock";
 import { createRequest, newNonce, type Request } from "../../cluster/recovery-request";
@@ -57,9 +56,7 @@ async function lookUp(view: View, source: string): Promise<Source> {
         const point = await resolvePoint(view, source);
         return { name: point.name, text: describePoint(point), isFile: false };
     }
-    const backups = parseBackups(await readListing(view.cluster));
-    const name = choose(view, backups, source.slice(FROM_BACKUP.length));
-    const size = backups.find((backup) => backup.name === name)?.manifest?.size;
+    const { name, manifest: { size } = {} } = await findBackup(view, source.slice(FROM_BACKUP.length));
     return { name, text: `the backup ${name}`, isFile: false, size: Number.isSafeInteger(size) ? size : undefined };
 }
 
@@ -133,29 +130,31 @@ async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: str
     });
 }
 
-export function choose(view: View, all: ListedBackup[], selector: string): string {
+/** Asks a pod for the backup that `text` selects. */
+export async function findBackup(view: View, text: string): Promise<ListedBackup> {
     const list = `Choose one by name: ${view.cluster.command("backup list")}`;
-    const isTime = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/.test(selector);
-    const desired =
-        parseBackupName(selector) ?? (selector === "latest" ? Infinity : isTime ? Date.parse(selector) : NaN);
-    const id = recordedClusterId(view);
-    const choice = chooseBackup(
-        all,
-        desired,
-        view.cluster.name,
-        id === "none" ? [] : [id, ...previousClusterIds(view)],
+    const invalid = new UsageError(
+        `backup:${text} is neither latest, nor a time with its zone such as 2026-11-27T03:00:00Z, nor a backup's name. ${list}`,
     );
-    if (choice.outcome === "chosen") {
-        return choice.name;
+    const time = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) : NaN;
+    const name = parseBackupName(text);
+    if (!name && text !== "latest" && Number.isNaN(time)) {
+        throw invalid;
     }
-    if (typeof desired === "string" || Number.isNaN(desired)) {
-        throw new UsageError(
-            `backup:${selector} is neither latest, nor a time with its zone such as 2026-11-27T03:00:00Z, nor a backup's name. ${list}`,
-        );
+    const { backups, ambiguous } = await readListing(view.cluster, {
+        BACKUP_SELECTOR: name ?? (text === "latest" ? text : formatStamp(time)),
+        CLUSTER_ID: recordedClusterId(view),
+        PREVIOUS_CLUSTER_IDS: previousClusterIds(view).join(" "),
+    });
+    if (backups[0]) {
+        return backups[0];
+    }
+    if (name) {
+        throw invalid;
     }
     throw new Refusal(
-        choice.outcome === "none"
-            ? `no backup of this cluster ID matches backup:${selector}. Every restore creates a new ID. ${list}`
-            : `the newest backup is ambiguous: ${choice.name} was taken last, but an earlier one has a higher revision. ${list}`,
+        ambiguous
+            ? `the newest backup is ambiguous: ${ambiguous} was taken last, but an earlier one has a higher revision. ${list}`
+            : `no backup of this cluster ID matches backup:${text}. Every restore creates a new ID. ${list}`,
     );
 }

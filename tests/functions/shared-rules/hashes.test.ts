@@ -4,7 +4,7 @@ import { mock } from "node:test";
 
 import type { History } from "../../../archiver/catalogue/histories";
 import { Damage } from "../../../archiver/contents/segments";
-import { Connection } from "../../../archiver/etcd/connection";
+import { Connection } from "../../../etcd-client/connection";
 import { compareWithVoters } from "../../../archiver/record/verifier";
 import type { Replayer } from "../../../archiver/replay/replayer";
 import { client, learner, Shell, voter } from "../../support/shell/functions";

@@ -9,7 +9,7 @@ import * as path from "path";
 import { buildSync } from "esbuild";
 
 import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
-import type { ArchiveStatus } from "../../../archiver/protocol";
+import type { ArchiveStatus } from "../../../archiver/contract";
 import { collect, type Outcome } from "../../../tools/support/run";
 import { signal } from "../../../tools/support/signal";
 import { FORMATS, programOf } from "../e2e/earlier-programs";

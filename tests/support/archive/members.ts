@@ -5,7 +5,7 @@ import { once } from "events";
 import * as fs from "fs";
 import * as path from "path";
 
-import { Connection } from "../../../archiver/etcd/connection";
+import { Connection } from "../../../etcd-client/connection";
 import { must } from "../../../tools/support/run";
 import { find } from "../../../tools/toolchain/packages";
 import { ETCD, OTHER_ETCDS } from "../../../tools/toolchain/pins";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 
 import { groupHistories } from "../../../archiver/catalogue/histories";
 import { findWindows } from "../../../archiver/catalogue/windows";
-import { estimateGrowth } from "../../../archiver/protocol";
+import { estimateGrowth } from "../../../archiver/contract";
 import { Bases } from "../../../archiver/record/bases";
 import { basesToKeep } from "../../../archiver/record/retention";
 import { resolve, warningFor } from "../../../archiver/replay/target";

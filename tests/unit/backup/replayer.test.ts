@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 
 import fc from "fast-check";
 
-import { decode, messageType } from "../../../archiver/etcd/messages";
+import { decode, messageType } from "../../../etcd-client/messages";
 import { Leases } from "../../../archiver/replay/leases";
 import { Replayer } from "../../../archiver/replay/replayer";
 import { Wave } from "../../../archiver/replay/transactions";

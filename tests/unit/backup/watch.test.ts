@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { PassThrough } from "stream";
 
-import { storedEvent } from "../../../archiver/etcd/messages";
+import { storedEvent } from "../../../etcd-client/messages";
 import { TooFarBehind, Watch } from "../../../archiver/record/watch";
 
 /** Watches a member that is at revision 50. Returns the times at which the watch claimed to be current, and how it ended. */

@@ -52,7 +52,7 @@ describe("an object that the command creates", () => {
         const request = { request: "0 nonce", backup: "latest", confirmation: "confirmed" } as Request;
         await createRequest(reading, request);
         await startRestoreJob(reading, request);
-        await readListing(reading.cluster);
+        await readListing(reading.cluster, { BASES: "all" });
         await createNamespace(reading.cluster, SETTINGS);
         assert.deepEqual(
             created.map(({ kind, metadata }) => [kind, metadata!.labels!["example.org/owner"], metadata!.annotations]),

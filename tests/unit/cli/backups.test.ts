@@ -1,11 +1,12 @@
 // What the commands say about overdue backups, about a restore that cannot fit, and after a rollback.
 import assert from "node:assert/strict";
 
-import { backupTable, parseBackups } from "../../../cli/backups/table";
+import { backupTable } from "../../../cli/backups/table";
 import { diagnose } from "../../../cli/diagnosis/diagnose";
 import { readOpenItems } from "../../../cli/features/doctor/checklist";
 import { planRestore } from "../../../cli/features/restore/plan";
 import { describe as describeStatus, buildStatus } from "../../../cli/features/status/status";
+import { parseListing } from "../../../components/etcd-cluster/for-cli";
 import { cluster, member, SUPPORTED, view } from "../../support/unit/cli-view";
 
 const at = (time: string) => new Date(`2027-01-01T${time}Z`);
@@ -125,7 +126,9 @@ describe("after a rollback", () => {
     it("the list of backups points out the safety backup", () => {
         const line = (hour: number, reason: string) =>
             `backup db/c1/20270101T0${hour}0000Z-21-2e9dc68d-c4cc-4d22-ab07-c0cbb2188b46 ${JSON.stringify({ reason })}`;
-        const text = backupTable(parseBackups(`${line(1, "scheduled")}\n${line(2, "before a rollback to b@c1")}`));
+        const text = backupTable(
+            parseListing(`${line(1, "scheduled")}\n${line(2, "before a rollback to b@c1")}`).backups,
+        );
         assert.deepEqual(text.match(/\S+ is a safety backup/g), ["2027-01-01T02:00:00Z is a safety backup"]);
     });
 });

@@ -1,18 +1,17 @@
 // What `etcd-cluster` concludes from a reading of the cluster.
 import assert from "node:assert/strict";
 
-import { setting } from "../../../cli/features/check/command";
 import { quorumSurvives } from "../../../cli/cluster/evidence";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
 import { parseMembership } from "../../../cli/cluster/membership";
+import { findRequest } from "../../../cli/cluster/recovery-request";
 import { findCluster } from "../../../cli/cluster/select";
 import type { View } from "../../../cli/cluster/view";
+import { diagnose } from "../../../cli/diagnosis/diagnose";
+import { setting } from "../../../cli/features/check/command";
 import { completionsAfter } from "../../../cli/features/completion/command";
 import { safeLines, withoutLogins } from "../../../cli/features/report/command";
-import { choose } from "../../../cli/features/restore/restore";
 import { coloured, describe as describeStatus, buildStatus } from "../../../cli/features/status/status";
-import { diagnose } from "../../../cli/diagnosis/diagnose";
-import { findRequest } from "../../../cli/cluster/recovery-request";
 import { createProgram } from "../../../cli/program";
 import { cluster, member, silent, view } from "../../support/unit/cli-view";
 
@@ -230,30 +229,6 @@ describe("a setting for the check", () => {
         for (const text of ["namespace=default", "joinExisting=https://etcd:2379", "clients={}", "storageClass"]) {
             assert.throws(() => setting(text), /one of these keys: storageClass/);
         }
-    });
-});
-
-describe("the backup to restore", () => {
-    const UID = "0b2c0000-0000-4000-8000-000000000000";
-    const backup = (clusterId: string, hour: number, revision: number) => {
-        const time = `20261127T0${hour}0000Z`;
-        return { cluster: "db", clusterId, time, revision: String(revision), name: `${time}-${revision}-${UID}` };
-    };
-    const all = [backup("c1", 1, 10), backup("c1", 3, 30), backup("c2", 4, 40)];
-    const chosen = (selector: string, formed?: string, backups = all) =>
-        choose(view([], { state: formed ? { formed } : {} }), backups, selector).split("-")[1];
-
-    it("is the newest of this cluster ID at that time, in any zone, or the one with that name", () => {
-        assert.equal(chosen("latest", "c1"), "30");
-        assert.equal(chosen("2026-11-27T03:00Z", "c1"), "30");
-        assert.equal(chosen("2026-11-27T03:00:00+01:00", "c1"), "10");
-        assert.equal(chosen(`20261127T040000Z-40-${UID}.db.gz`, "c1"), "40");
-    });
-
-    it("is never guessed", () => {
-        assert.throws(() => chosen("latest"), /no backup of this cluster ID/);
-        assert.throws(() => chosen("2026-11-27T03:00", "c1"), /a time with its zone/);
-        assert.throws(() => chosen("latest", "c1", [backup("c1", 1, 50), backup("c1", 2, 20)]), /ambiguous/);
     });
 });
 

@@ -2,18 +2,21 @@
 import assert from "node:assert/strict";
 
 import { readListing } from "../../../cli/backups/listing";
-import { parseBackups, backupTable } from "../../../cli/backups/table";
+import { backupTable } from "../../../cli/backups/table";
 import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
+import { findBackup } from "../../../cli/features/restore/restore";
+import { parseListing } from "../../../components/etcd-cluster/for-cli";
 import { locationOf } from "../../../tools/cli/cluster-of-stack";
 import type { Stack } from "../../../tools/cli/stack";
 import type { Outcome } from "../../../tools/support/run";
+import { view } from "../../support/unit/cli-view";
 
 const UID = "0b2c0000-0000-4000-8000-000000000000";
 const stem = (day: number, revision: number) => `202611${day}T030405Z-${revision}-${UID}`;
 const line = (name: string, manifest: object | string, directory = "db/c1d") =>
     `backup ${directory}/${name} ${typeof manifest === "string" ? manifest : JSON.stringify(manifest)}\n`;
-const tableOf = (log: string) => backupTable(parseBackups(log));
+const tableOf = (log: string) => backupTable(parseListing(log).backups);
 const rowsOf = (log: string) =>
     tableOf(log)
         .trimEnd()
@@ -67,7 +70,7 @@ describe("the table of backups", () => {
             HEADER,
             `2026-11-27T03:04:05Z unknown ${"x".repeat(100)}... backup:${stem(27, 1)}`,
         ]);
-        assert.equal(parseBackups(line(stem(27, 1), `{}\r${line(stem(28, 2), "{}")}`)).length, 1);
+        assert.equal(parseListing(line(stem(27, 1), `{}\r${line(stem(28, 2), "{}")}`)).backups.length, 1);
     });
 });
 
@@ -93,7 +96,7 @@ describe("the Job that lists the backups", () => {
     async function run(answers: Record<string, (Outcome | (() => Outcome))[]>, limit = 30_000, statefulSet = "db") {
         const script = {
             ...{ "get job": [ok(JOB)], create: [ok()], "get pods": [pod("Succeeded")] },
-            ...{ "get events": [NONE], logs: [ok("the log")], delete: [ok()], ...answers },
+            ...{ "get events": [NONE], logs: [ok(line(stem(27, 1), {}))], delete: [ok()], ...answers },
         };
         const calls: string[] = [];
         let job: { metadata: { name: string }; spec: object } | undefined;
@@ -111,7 +114,8 @@ describe("the Job that lists the backups", () => {
         const { write } = process.stderr;
         let said = "";
         process.stderr.write = (text) => Boolean((said += text));
-        const result = await readListing(cluster, "all", { start: limit, finish: limit * 2, poll: 1 })
+        const result = await readListing(cluster, { BASES: "all" }, { start: limit, finish: limit * 2, poll: 1 })
+            .then(({ backups }) => backups[0]!.name)
             .catch((failure: Error) => `error: ${failure.message}`)
             .finally(() => (process.stderr.write = write));
         if (job) {
@@ -120,10 +124,10 @@ describe("the Job that lists the backups", () => {
         return { result, said, calls, job: job! };
     }
 
-    it("runs a copy of the suspended Job, survives an API server outage, and returns the log", async () => {
+    it("runs a copy of the suspended Job, survives an API server outage, and returns the backups", async () => {
         const pods = [NONE, pod("Pending"), error("connection refused"), pod("Running"), pod("Succeeded")];
         const { result, calls, job } = await run({ "get pods": pods });
-        assert.equal(result, "the log");
+        assert.equal(result, stem(27, 1));
         assert.match(calls[0]!, /^get job db-backup-list /);
         assert.equal(calls.at(-2), "logs the-pod --container list-backups");
         const limits = { backoffLimit: 0, activeDeadlineSeconds: 120, ttlSecondsAfterFinished: 300 };
@@ -134,13 +138,8 @@ describe("the Job that lists the backups", () => {
         assert.ok((await run({}, 30_000, "x".repeat(45))).job.metadata.name.length <= 63);
     });
 
-    it("uses the PodTemplate of a stack that was not upgraded", async () => {
-        const { job } = await run({ "get job": [ok()], "get podtemplate": [ok(TEMPLATE)] });
-        assert.deepEqual((job.spec as { template: object }).template, TEMPLATE.template);
-    });
-
     it("is not created without a template", async () => {
-        const { result, job } = await run({ "get job": [ok()], "get podtemplate": [error("Forbidden")] });
+        const { result, job } = await run({ "get job": [ok()] });
         assert.match(result, /^error: Job db-backup-list does not exist\. Set backup .* run pulumi up/);
         assert.equal(job, undefined);
     });
@@ -180,7 +179,7 @@ describe("the Job that lists the backups", () => {
     it("shows an obstacle once while it waits", async () => {
         const stuck = pod("Pending", container({ waiting: { reason: "ErrImagePull", message: "timeout" } }));
         const { result, said } = await run({ "get pods": [stuck, stuck, pod("Succeeded")] });
-        assert.deepEqual([result, said.match(/waiting: .*/g)], ["the log", ["waiting: ErrImagePull: timeout"]]);
+        assert.deepEqual([result, said.match(/waiting: .*/g)], [stem(27, 1), ["waiting: ErrImagePull: timeout"]]);
     });
 
     it("gives up on a pod that does not finish or is deleted", async () => {
@@ -194,7 +193,7 @@ describe("the Job that lists the backups", () => {
         assert.match((await run({ "get pods": refused })).result, /^error: cannot list pods: .*\(Forbidden\): no$/);
         assert.match((await run({ logs: refused })).result, /^error: cannot read the log .*\(Forbidden\): no$/);
         const { result, said } = await run({ delete: refused });
-        assert.equal(result, "the log");
+        assert.equal(result, stem(27, 1));
         assert.match(said, /^warning: cannot delete Job /m);
     });
 
@@ -221,5 +220,35 @@ describe("the Job that lists the backups", () => {
         const { statefulSet, namespace } = await locationOf(stack({ type: "pulumi:pulumi:Stack" }, component));
         assert.deepEqual([statefulSet, namespace], ["db", "infra"]);
         await assert.rejects(locationOf(stack()), /this target has no etcd cluster/);
+    });
+});
+
+describe("the backup to restore", () => {
+    /** Returns the variables that the Job got, and the backup's name or the refusal. */
+    async function find(selector: string, log: string): Promise<[string, string]> {
+        const template = { spec: { containers: [{ name: "list-backups", env: [] }] } };
+        const pods = { items: [{ metadata: { name: "pod" }, status: { phase: "Succeeded" } }] };
+        let env: { value: string }[] = [];
+        const run: Kubectl["run"] = async ([verb, kind], { input } = {}) => {
+            env = input ? JSON.parse(input).spec.template.spec.containers[0].env : env;
+            const object = kind === "job" ? { spec: { template } } : pods;
+            return { status: 0, stdout: verb === "logs" ? log : JSON.stringify(object), stderr: "" };
+        };
+        const cluster = new Cluster("db", "infra", { run } as Kubectl);
+        const reading = view([], { cluster, state: { formed: "c1", "previous-cluster-ids": "b2 a3" } });
+        const answer = await findBackup(reading, selector).then(({ name }) => name, String);
+        return [env.map(({ value }) => value).join(), answer];
+    }
+    const name = stem(27, 1);
+
+    it("is the one that the pod chooses for a time in any zone, or for a file's name", async () => {
+        assert.deepEqual(await find("2026-11-27T05:00+01:00", line(name, {})), ["20261127T040000Z,c1,b2 a3", name]);
+        assert.deepEqual(await find(`${name}.db.gz`, line(name, {})), [`${name},c1,b2 a3`, name]);
+    });
+
+    it("is never guessed", async () => {
+        assert.match((await find("latest", "")).join(), /no backup of this cluster ID/);
+        assert.match((await find("latest", `ambiguous ${name}`)).join(), /ambiguous: 20261127T030405Z-1-/);
+        assert.match((await find("2026-11-27T03:00", "")).join(), /^,.*a time with its zone/);
     });
 });

@@ -12,9 +12,9 @@ import { bundleClientLibrary } from "./client-bundle";
 const SCRIPTS = "components/etcd-cluster/scripts";
 const POLICY_MANIFESTS = ["stacks/policy/PulumiPolicy.yaml", "stacks/policy/package.json"];
 
-/** Writes `archiver/`, `cli/`, `components/` and `stacks/` into `output`, and replaces those of an earlier build. */
+/** Writes the product's directories into `output`, and replaces those of an earlier build. */
 export function compile(output: string): void {
-    for (const directory of ["archiver", "cli", "components", "stacks"]) {
+    for (const directory of ["archiver", "cli", "components", "etcd-client", "stacks"]) {
         fs.rmSync(path.join(output, directory), { recursive: true, force: true });
     }
     const project = path.join(__dirname, "tsconfig.package.json");

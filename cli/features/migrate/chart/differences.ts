@@ -1,6 +1,6 @@
 /** Compares the keys of a source and its copy. A restore keeps each key's revision, and later writes have higher ones. */
-import type { Connection } from "../../../../archiver/etcd/connection";
-import { NUL, type KeyValue } from "../../../../archiver/etcd/messages";
+import type { Connection } from "../../../../etcd-client/connection";
+import { NUL, type KeyValue } from "../../../../etcd-client/messages";
 import { printable } from "../../../terminal/output";
 
 export interface Differences {

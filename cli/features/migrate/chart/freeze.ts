@@ -1,5 +1,5 @@
 /** Stops writes as a rollback does: with alarm NOSPACE for a member that does not exist. Deletions still pass. */
-import type { Connection } from "../../../../archiver/etcd/connection";
+import type { Connection } from "../../../../etcd-client/connection";
 import { isRollbackAlarm } from "../../../cluster/membership";
 import { Refusal } from "../../../terminal/errors";
 import { readBoundSource } from "./binding";

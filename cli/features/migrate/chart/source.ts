@@ -7,7 +7,7 @@ import type {
     V1StatefulSet,
 } from "@kubernetes/client-node";
 
-import type { Responses } from "../../../../archiver/etcd/messages";
+import type { Responses } from "../../../../etcd-client/messages";
 import type { Cluster } from "../../../cluster/cluster";
 import { succeeding } from "../../../cluster/kubectl";
 import { isRollbackAlarm } from "../../../cluster/membership";

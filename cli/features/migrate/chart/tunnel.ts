@@ -5,7 +5,7 @@ import * as https from "https";
 import { text } from "stream/consumers";
 import { pipeline } from "stream/promises";
 
-import { Connection } from "../../../../archiver/etcd/connection";
+import { Connection } from "../../../../etcd-client/connection";
 import { checkSnapshot, type Snapshot } from "../../../backups/snapshot-file";
 import type { Cluster } from "../../../cluster/cluster";
 import { Forward } from "../../../cluster/forward";

@@ -1,6 +1,6 @@
 /** Finds what has changed on a frozen source since its snapshot. Its alarm stops neither deletions nor changes to users. */
-import type { Connection } from "../../../../archiver/etcd/connection";
-import type { KeyValue } from "../../../../archiver/etcd/messages";
+import type { Connection } from "../../../../etcd-client/connection";
+import type { KeyValue } from "../../../../etcd-client/messages";
 import { COPY_NAME } from "../../../cluster/old-members";
 import { readView } from "../../../cluster/view";
 import { Refusal } from "../../../terminal/errors";

@@ -1,6 +1,7 @@
 /** The containers that the archiver and a restore from the archive share. Both run archiver/, and only the courier has the store's credentials. */
 import type * as k8s from "@pulumi/kubernetes";
 
+import { ARCHIVER_SCRIPT } from "../../../../archiver/contract";
 import { initContainers, scriptCommand } from "../pods/pod";
 import type { Variables } from "../pods/variables";
 import { PROGRAM_MOUNT } from "./archiver-bundle";
@@ -8,7 +9,6 @@ import { etcdImageContainer, storeContainer, type RestoringOptions } from "./sto
 
 type Container = k8s.types.input.core.v1.Container;
 
-const PROGRAM_SCRIPT = "backup/archiver.sh";
 const CA_DIRECTORY = "/toolbox/certificates";
 
 /** An init container that copies files from its image into the toolbox, for the program in the Node.js image. */
@@ -34,7 +34,7 @@ export const courier = (options: RestoringOptions, env: Variables): Container =>
     running(
         options,
         "courier",
-        storeContainer(options, PROGRAM_SCRIPT, "courier", [
+        storeContainer(options, ARCHIVER_SCRIPT, "courier", [
             ...env,
             { name: "SSL_CERT_DIR", value: `${CA_DIRECTORY}:/etc/ssl/certs` },
         ]),
@@ -42,13 +42,13 @@ export const courier = (options: RestoringOptions, env: Variables): Container =>
 
 /** The archiver's program runs temporary etcds, so its container has as much memory as a member. */
 export const programContainer = (options: RestoringOptions, name: string, command: string, env: Variables): Container =>
-    running(options, command, etcdImageContainer(options, PROGRAM_SCRIPT, name, env));
+    running(options, command, etcdImageContainer(options, ARCHIVER_SCRIPT, name, env));
 
 function running(options: RestoringOptions, command: string, container: Container): Container {
     return {
         ...container,
         image: options.images.node,
-        command: [...scriptCommand(PROGRAM_SCRIPT), command],
+        command: [...scriptCommand(ARCHIVER_SCRIPT), command],
         volumeMounts: [...(container.volumeMounts as k8s.types.input.core.v1.VolumeMount[]), PROGRAM_MOUNT],
     };
 }

@@ -2,6 +2,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { LISTING_CONTAINER } from "../../contract/backup-listing";
 import { namesOf } from "../../names";
 import type { Options } from "../../settings/options";
 import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
@@ -46,7 +47,7 @@ export function backupListJob(options: Options, token: pulumi.Input<string>): k8
         storePod(plain, "backup", {
             serviceAccountName: backupAccount(plain),
             automountServiceAccountToken: false,
-            containers: [storeContainer(plain, "backup/list.sh", "list-backups", scriptEnvironment(plain, token))],
+            containers: [storeContainer(plain, "backup/list.sh", LISTING_CONTAINER, scriptEnvironment(plain, token))],
         }),
     );
     return backgroundJob(options, "backup", namesOf(options.name).backupList, pod, "suspended");

@@ -1,7 +1,7 @@
 #!/bin/sh
-# Prints one line for each verified backup in the store, for `etcd-cluster backup list`: "backup PATH MANIFEST". PATH is
-# NAME/CLUSTER_ID/STEM, and MANIFEST is JSON, or empty if it is unreadable.
-# With BASES=newest, it omits the older bases, of which a month may have a thousand.
+# Prints one line for each verified backup in the store: "backup PATH MANIFEST". PATH is NAME/CLUSTER_ID/STEM, and MANIFEST is
+# JSON, or empty if it is unreadable. With BASES=newest, it omits the older bases, of which a month may have a thousand.
+# contract/backup-listing.ts declares the variables and the answer.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -27,9 +27,11 @@ main() {
     store_open
     # Other directories on a volume may be unreadable.
     if ! store_list_all >"$WORK_DIR/names" && ! store_list_by_name >"$WORK_DIR/names"; then step_fail store "cannot read $DESTINATION: $STORE_ERROR"; fi
-    choice_verified_backups <"$WORK_DIR/names" | choice_manifest_paths | names_with_bases "${BASES:-all}" >"$WORK_DIR/verified"
-    if [ ! -s "$WORK_DIR/verified" ]; then return 0; fi
-    if ! store_rclone 600 copy --no-traverse --transfers 16 --files-from-raw "$WORK_DIR/verified" "${DESTINATION%/}/" "$WORK_DIR/manifests"; then
+    choice_verified_backups <"$WORK_DIR/names" >"$WORK_DIR/verified"
+    selected_manifests >"$WORK_DIR/selected"
+    if [ -n "${AMBIGUOUS:-}" ]; then echo "ambiguous $AMBIGUOUS"; fi
+    if [ ! -s "$WORK_DIR/selected" ]; then return 0; fi
+    if ! store_rclone 600 copy --no-traverse --transfers 16 --files-from-raw "$WORK_DIR/selected" "${DESTINATION%/}/" "$WORK_DIR/manifests"; then
         # A lifecycle rule may have moved old manifests to a cold storage class.
         if [ -z "$(find "$WORK_DIR/manifests" -type f 2>/dev/null)" ]; then step_fail store "cannot read the manifests in $DESTINATION: $STORE_ERROR"; fi
         complete=no
@@ -39,7 +41,16 @@ main() {
         if [ -e "$WORK_DIR/manifests/$path" ] || [ "$complete" = no ]; then
             printf 'backup %s %s\n' "${path%.json}" "$(file_read "$WORK_DIR/manifests/$path" | tr -d '\n')"
         fi
-    done <"$WORK_DIR/verified"
+    done <"$WORK_DIR/selected"
+}
+
+# selected_manifests: prints the paths of the manifests to list. With BACKUP_SELECTOR, that is the chosen backup's, or none.
+selected_manifests() {
+    if [ -z "${BACKUP_SELECTOR:-}" ]; then
+        choice_manifest_paths <"$WORK_DIR/verified" | names_with_bases "${BASES:-all}"
+    elif choice_resolve "$BACKUP_SELECTOR" "${CLUSTER_ID:?}" "$WORK_DIR/verified" "${PREVIOUS_CLUSTER_IDS:-}"; then
+        printf '%s\n' "$CHOSEN" | sed 's/$/.json/'
+    fi
 }
 
 main "$@"

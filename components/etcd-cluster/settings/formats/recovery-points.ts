@@ -1,5 +1,5 @@
 /** What `recoverSnapshot` selects in the store. */
-import { parseBackupName, parsePointName } from "../../../../archiver/catalogue/names";
+import { parseBackupName, parsePointName } from "../../../../archiver/contract";
 
 /** With this prefix, `recoverSnapshot` names a backup in the store instead of a file. */
 const FROM_BACKUP = "backup:";

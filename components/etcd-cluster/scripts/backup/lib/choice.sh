@@ -5,7 +5,7 @@
 # A backup's files are in NAME/CLUSTER_ID/. Every recovery changes the cluster ID, and several clusters may share a name, so a time
 # identifies a backup only within one ID. That is the cluster's own, or else the newest one that it had before a recovery.
 #
-# Sets: CHOSEN WHY
+# Sets: AMBIGUOUS CHOSEN WHY
 
 # choice_verified_backups: reads file paths and prints "REVISION TIME PATH" for each backup that has a manifest. PATH has no
 # extension. Sorts by revision, because a clock may have been wrong.
@@ -70,13 +70,15 @@ choice_resolve() {
     return 1
 }
 
-# choice_is_newest_by_time LINES: whether the backup with the highest revision is also the latest; fails with WHY. A volume
-# rollback or a recovery from one member lowers the revision, and the writes discarded then must not return by accident.
+# choice_is_newest_by_time LINES: whether the backup with the highest revision is also the latest; fails with WHY, and with
+# the latest in AMBIGUOUS. A volume rollback or a recovery from one member lowers the revision, and the writes discarded
+# then must not return by accident.
 choice_is_newest_by_time() {
     local highest latest
     highest=$(printf '%s\n' "$1" | tail -n 1 | choice_backup_names)
     latest=$(printf '%s\n' "$1" | sort -s -k 2,2 | tail -n 1 | choice_backup_names)
     if [ "${highest%%-*}" = "${latest%%-*}" ]; then return 0; fi
+    AMBIGUOUS=$latest
     WHY="the newest backup is ambiguous: $latest was taken last, but $highest has a higher revision. Between them, volumes were rolled back, the cluster was recovered from one member, or a clock was wrong. Choose one by setting recoverSnapshot to backup:NAME"
     return 1
 }

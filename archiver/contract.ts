@@ -1,4 +1,23 @@
-/** The JSON lines that the archiver and the `etcd-cluster` command exchange. Keys and values are in base64. */
+/**
+ * All that `etcd-cluster` and the component may know of the archiver: its queries, and the names of backups and points. A query runs as
+ * `archiver.sh QUERY ARGS...`, and prints each result as a line of JSON. Keys and values are in base64, and times in milliseconds.
+ */
+export { byAge, formatStamp, parseBackupName, parseManifest, parsePointName, type Manifest } from "./catalogue/names";
+
+/** The entry point in the archiver's container. With the argument `status`, it prints an `ArchiveStatus` without starting Node.js. */
+export const ARCHIVER_SCRIPT = "backup/archiver.sh";
+
+export interface Queries {
+    windows: { args: []; result: ListedWindow };
+    /** A negative `selector` counts milliseconds back from now. The cluster IDs are the newest first. */
+    resolve: { args: [selector: string, ...clusterIds: string[]]; result: ListedPoint };
+    history: { args: [key: string, clusterId: string, since: string]; result: KeyChange };
+    compare: { args: [pointName: string, prefix: string]; result: Difference };
+    /** Reads one `Difference` from each line of its input. */
+    apply: { args: [clusterId: string, quotaBytes: string]; result: Applied };
+}
+
+export type Query = keyof Queries;
 
 /** The last line of a complete answer. A stream through the API server can end early without an error. */
 export const END = "end";
@@ -6,7 +25,7 @@ export const END = "end";
 /** The exit code for a target that the user must change. */
 export const EXIT_NOT_RESTORABLE = 3;
 
-/** The response of the archiver's /status endpoint. Times are in milliseconds. */
+/** The response of the archiver's /status endpoint. */
 export interface ArchiveStatus {
     /** Every write that was acknowledged more than this many seconds ago is in the store. */
     lagSeconds: number;

@@ -5,12 +5,11 @@
 import { once } from "events";
 import * as http2 from "http2";
 
-import { addPrefix, FrameReader } from "../frames";
-import { SECOND } from "../support";
+import { addPrefix, FrameReader } from "./frames";
 import { decode, encode, NUL, messageType, type Method, type Responses } from "./messages";
 
-const CONNECT_TIMEOUT = 2 * SECOND;
-const CALL_TIMEOUT = 10 * SECOND;
+const CONNECT_TIMEOUT_MS = 2000;
+const CALL_TIMEOUT_MS = 10_000;
 /** The prefix of a gRPC message: a compression flag, and the message's length. */
 export const PREFIX_BYTES = 5;
 const WINDOW_BYTES = 1 << 20;
@@ -47,7 +46,7 @@ export class Connection {
         session.on("goaway", () => session.destroy());
         const connection = new Connection(url, session, logIn);
         try {
-            await once(session, "connect", { signal: AbortSignal.timeout(CONNECT_TIMEOUT) });
+            await once(session, "connect", { signal: AbortSignal.timeout(CONNECT_TIMEOUT_MS) });
             session.setLocalWindowSize(2 * WINDOW_BYTES);
             connection.token = await logIn(connection);
         } catch (error) {
@@ -65,7 +64,7 @@ export class Connection {
         this.session.destroy();
     }
 
-    async call<M extends Method>(method: M, request: object = {}, timeout = CALL_TIMEOUT): Promise<Responses[M]> {
+    async call<M extends Method>(method: M, request: object = {}, timeout = CALL_TIMEOUT_MS): Promise<Responses[M]> {
         try {
             return await this.callOnce(method, request, timeout);
         } catch (error) {

@@ -1,10 +1,10 @@
-// The command and the restore Job must choose the same backup, so one table tests the catalogue and the scripts.
+// backup/lib/choice.sh, as the restore Job uses it, and as the command reads it from list.sh.
 import assert from "node:assert/strict";
 import * as path from "path";
 
-import { chooseBackup } from "../../../archiver/catalogue/choice";
-import { groupBackups, formatStamp } from "../../../archiver/catalogue/names";
-import { Shell } from "../../support/shell/functions";
+import { formatStamp } from "../../archiver/contract";
+import { parseListing, type ListingQuery } from "../../components/etcd-cluster/contract/backup-listing";
+import { rclone, step } from "../support/shell/backup-step";
 
 const UID = "0b2c0000-0000-4000-8000-000000000000";
 const backup = (directory: string, time: string, revision: number) => `${directory}/${time}-${revision}-${UID}`;
@@ -90,22 +90,24 @@ describe("a restore chooses", () => {
     for (const [situation, wanted, lineage, files, expected] of EXAMPLES) {
         it(situation, () => {
             const selector = typeof wanted === "string" ? wanted : wanted === LATEST ? "latest" : formatStamp(wanted);
-            const ids = lineage?.split(" ") ?? [];
-            const shell = new Shell(["backup/lib/names", "backup/lib/choice"]).has("state/names", files.join("\n"));
-            const [answer] = shell.run(`
-                choice_verified_backups <"$STATE_DIR/names" >"$STATE_DIR/verified"
-                if choice_resolve ${selector} ${ids[0] ?? "none"} "$STATE_DIR/verified" '${ids.slice(1).join(" ")}'; then echo "$CHOSEN"; else echo "$WHY"; fi`).out;
-            const candidates = ["set", "other"].flatMap((cluster) => {
-                const own = files.filter((file) => file.startsWith(`${cluster}/`));
-                const below = own.map((file) => ({ path: file.slice(cluster.length + 1), size: 1 }));
-                return groupBackups(below).map((each) => ({ ...each, cluster }));
-            });
-            const choice = chooseBackup(candidates, wanted, "set", ids);
-            if (typeof expected === "string") {
-                assert.deepEqual([answer, choice], [expected, { outcome: "chosen", name: path.basename(expected) }]);
-            } else {
-                assert.match(answer!, expected);
-                assert.equal(choice.outcome, expected === ambiguous ? "ambiguous" : "none");
+            const [id = "none", ...previous] = lineage?.split(" ") ?? [];
+            const query: ListingQuery = {
+                BACKUP_SELECTOR: selector,
+                CLUSTER_ID: id,
+                PREVIOUS_CLUSTER_IDS: previous.join(" "),
+            };
+            const shell = step("backup/list").with(query);
+            files.forEach((file) => shell.has(`data/store:bucket/${file}`, '{"size":5}'));
+            const { out } = shell.run(`${rclone(files.length > 0 ? "" : "lsf*) ;;")}\nmain; echo "\${WHY:-}"`);
+            const listing = parseListing(out.join("\n"));
+            const listed = listing.backups.map((each) => [
+                `${each.cluster}/${each.clusterId}/${each.name}`,
+                each.manifest,
+            ]);
+            assert.deepEqual(listed, typeof expected === "string" ? [[expected, { size: 5 }]] : []);
+            assert.equal(listing.ambiguous, expected === ambiguous ? path.basename(late) : undefined);
+            if (typeof expected !== "string") {
+                assert.match(out.at(-1)!, expected);
             }
         });
     }
