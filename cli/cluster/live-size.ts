@@ -4,9 +4,6 @@ import { clusterTime, type View } from "./view";
 
 const VALID_SECONDS = 3600;
 
-/** Above this share of the quota, alarm NOSPACE would return at once. The defragmentation Job uses the same limit. */
-export const FULL = 0.9;
-
 export async function recordLiveBytes(view: View, bytes: number): Promise<void> {
     const { kubectl, names } = view.cluster;
     const patch = JSON.stringify({ data: { reclaimed: `${clusterTime(view)} ${bytes} ${view.state?.formed}` } });

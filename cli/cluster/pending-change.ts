@@ -9,7 +9,7 @@ import type {
     V1StatefulSet,
 } from "@kubernetes/client-node";
 
-import { STAMP } from "../../components/etcd-cluster/for-cli";
+import { IGNORED_ANNOTATIONS, RESTART_VARIABLE_PREFIX } from "../../components/etcd-cluster/for-cli";
 import type { Cluster } from "./cluster";
 
 export interface PendingChange {
@@ -17,10 +17,6 @@ export interface PendingChange {
     /** The names of the variables, annotations and fields that differ. Their values may be secret. */
     fields: string[];
 }
-
-/** The marks of `kubectl rollout` and Reloader in a template. No rollout restarts a member for them. Must match scripts/job/pods.sh. */
-const IGNORED_ANNOTATIONS = ["kubectl.kubernetes.io/restartedAt", "reloader.stakater.com/last-reloaded-from", STAMP];
-const IGNORED_VARIABLE = /^STAKATER_/;
 
 /** Compares revisions, because admission webhooks change the pods themselves. A revision that cannot be read shows no change. */
 export async function readPendingChange(
@@ -63,7 +59,9 @@ type Field = [name: string, value: unknown];
 function fieldsOf({ metadata, spec }: V1PodTemplateSpec): Field[] {
     const { containers = [], initContainers = [], ...pod } = spec ?? {};
     const fieldsOfContainer = ({ env = [], ...container }: V1Container): Field[] => [
-        ...env.filter(({ name }) => !IGNORED_VARIABLE.test(name)).map((variable): Field => [variable.name, variable]),
+        ...env
+            .filter(({ name }) => !name.startsWith(RESTART_VARIABLE_PREFIX))
+            .map((variable): Field => [variable.name, variable]),
         ...Object.entries(container),
     ];
     return [

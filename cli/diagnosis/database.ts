@@ -1,7 +1,8 @@
 /** The findings about the database: its alarms and its size. */
+import { FULL_SHARE } from "../../components/etcd-cluster/for-cli";
 import { isHealthy, servingMembers } from "../cluster/evidence";
 import { wrongMembers } from "../cluster/hashes";
-import { FULL, liveBytes } from "../cluster/live-size";
+import { liveBytes } from "../cluster/live-size";
 import { isRollbackAlarm } from "../cluster/membership";
 import { RESERVE_BYTES } from "../cluster/pod-report";
 import { findRequest } from "../cluster/recovery-request";
@@ -43,7 +44,7 @@ export function alarms(view: View): Found[] {
         !full.every(isRollbackAlarm) && {
             id: "database-full",
             problem: "Alarm NOSPACE: the database is full, and all members refuse writes.",
-            ...shrinkBelow(view, FULL),
+            ...shrinkBelow(view, FULL_SHARE),
         },
     ];
 }

@@ -1,5 +1,6 @@
 /** All that the command `etcd-cluster` uses of the component. Nothing here loads the Pulumi SDK, which takes seconds. */
 export * from "./contract/backup-listing";
+export * from "./contract/shared-constants";
 export * from "./contract/version";
 export * from "./names";
 export type { PublishedSettings } from "./resources/rollout/published-settings";

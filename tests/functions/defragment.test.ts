@@ -28,9 +28,9 @@ const LEADER: Database = { role: "leader" };
 const VOTERS = [voter(0), voter(1), voter(2)];
 
 describe("the next database to defragment", () => {
-    const next = (databases: Database[], volume = 0, full = "") =>
+    const next = (databases: Database[], space = 0, full = "") =>
         shellWith(databases)
-            .with({ VOLUME_BYTES: String(volume), FULL: full })
+            .with({ SPACE_BYTES: String(space), FULL: full })
             .run('if databases_next_candidate; then echo "$CANDIDATE $ROLE"; else echo none; fi')
             .out.join();
 
@@ -64,10 +64,8 @@ describe("the next database to defragment", () => {
 
     it("needs free space on its volume for a second copy", () => {
         const database = { ...LEADER, total: 400 * MB, used: 112 * MB };
-        assert.equal(next([database], 1024 * MB), "0 leader");
-        assert.equal(next([database], 1023 * MB), "none");
-        // On a small volume, half is reserved for the WAL.
-        assert.equal(next([{ ...LEADER, total: 60 * MB, used: 20 * MB, quota: 64 * MB }], 256 * MB), "0 leader");
+        assert.equal(next([database], 512 * MB), "0 leader");
+        assert.equal(next([database], 511 * MB), "none");
     });
 });
 

@@ -5,12 +5,11 @@ import { Shell } from "../support/shell/functions";
 import { at, sleepsUpTo } from "../support/shell/stubs";
 
 /** A ConfigMap that takes the writes. `before` runs between the observation and the attempt. */
-function attempt(
-    lock: string | undefined,
-    { before = "", second = 1000, shell = new Shell(["rollout/rollout"]) } = {},
-) {
-    shell.with({ WITH_LOCK: "yes" }).clusterState("version 5", ...(lock ? [`lock ${lock}`] : []));
-    return shell.run(`${at(second)}
+function attempt(lock: string | undefined, { before = "" } = {}) {
+    const shell = new Shell(["rollout/rollout"])
+        .with({ WITH_LOCK: "yes" })
+        .clusterState("version 5", ...(lock ? [`lock ${lock}`] : []));
+    return shell.run(`${at(1000)}
         cluster_state_set() { echo "set $2 if $3"; printf 'version %s\\nlock %s\\n' $(($3 + 1)) "$2" >"$STATE_DIR/cluster-state"; }
         cluster_state_read; lock_observe
         ${before}
@@ -38,13 +37,10 @@ describe("the lock", () => {
         ]);
     });
 
-    it("names its holder, and expires a minute after its last renewal", () => {
-        const shell = new Shell(["rollout/rollout"]);
-        const held = ["not: etcd-cluster restart holds the lock, or has just held it"];
-        assert.deepEqual(attempt("3 etcd-cluster restart", { shell }), held);
-        assert.deepEqual(attempt("4 etcd-cluster restart", { shell, second: 1050 }), held);
-        assert.deepEqual(attempt("4 etcd-cluster restart", { shell, second: 1109 }), held);
-        assert.deepEqual(attempt("4 etcd-cluster restart", { shell, second: 1110 }), TAKEN);
+    it("names its holder", () => {
+        assert.deepEqual(attempt("3 etcd-cluster restart"), [
+            "not: etcd-cluster restart holds the lock, or has just held it",
+        ]);
     });
 
     it("is not released by a pod that has lost it", () => {

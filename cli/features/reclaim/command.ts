@@ -1,9 +1,10 @@
 /** `reclaim`: frees space in a full database, and lets writes resume. */
 import type { Command } from "commander";
 
+import { FULL_SHARE } from "../../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../../cluster/cluster";
 import { servingMembers } from "../../cluster/evidence";
-import { FULL, recordLiveBytes } from "../../cluster/live-size";
+import { recordLiveBytes } from "../../cluster/live-size";
 import { disrupt } from "../../cluster/lock";
 import { RESERVE_BYTES } from "../../cluster/pod-report";
 import { hasAlarm, memberNamed, quotaBytes, readView, type View } from "../../cluster/view";
@@ -86,7 +87,7 @@ async function disarm(view: View): Promise<Result> {
     const size = Math.max(...members.map(({ report }) => report!.metrics!.dbSize));
     const quota = quotaBytes(view) ?? Infinity;
     const summary = `the largest database has ${formatSize(size)}, and the quota is ${formatSize(quota)}`;
-    const value = { dbBytes: size, quota, isFull: size > FULL * quota };
+    const value = { dbBytes: size, quota, isFull: size > FULL_SHARE * quota };
     if (!value.isFull && hasAlarm(view, "NOSPACE")) {
         await view.cluster.etcdctl(members[0]!.name, ["alarm", "disarm"]);
     }

@@ -6,19 +6,24 @@ import * as path from "path";
 import { promisify } from "util";
 
 import type { EtcdAuthTokenType } from "../../../components";
-import type { EtcdOptions } from "../../../components/etcd-cluster/settings/options";
+import {
+    DEFRAGMENTATION_CONSTANTS,
+    JOB_CONSTANTS,
+    UNJOINABLE_VERSIONS,
+} from "../../../components/etcd-cluster/contract/shared-constants";
+import { namesOf, RECOVER_FROM } from "../../../components/etcd-cluster/names";
 import { NEW_TOKEN_TYPE, tokenVariables } from "../../../components/etcd-cluster/resources/credentials/login-tokens";
 import { ACCEPT_VOLUMES, ETCD_MINOR, KEPT_VOLUMES } from "../../../components/etcd-cluster/resources/members/request";
-import { namesOf, RECOVER_FROM } from "../../../components/etcd-cluster/names";
 import { scriptEnvironment } from "../../../components/etcd-cluster/resources/pods/pod";
+import type { EtcdOptions } from "../../../components/etcd-cluster/settings/options";
 import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
 import { Writer } from "./client";
-import { environment } from "./environment";
 import type { DnsServer } from "./dns";
+import { environment } from "./environment";
 import { clusterObjects, clusterStateName } from "./objects";
 import { FakePod, PodSpec, Result } from "./pod";
-import { TestCa } from "./tls";
 import { Proxy } from "./proxy";
+import { TestCa } from "./tls";
 import { waitFor } from "./wait";
 
 /** Awkward on purpose: quotes of both kinds, spaces, a dollar, a percent sign, a colon, a backslash. */
@@ -542,6 +547,7 @@ export class Cluster {
             ...this.componentEnvironment(),
             POD_NAME: name,
             POD_NAMESPACE: this.namespace,
+            ...{ ...JOB_CONSTANTS, ...DEFRAGMENTATION_CONSTANTS, UNJOINABLE_VERSIONS },
             ...CHEAP_LOGINS,
             // Pods keep their addresses here, so no peer dials an old one.
             CONFIRM_SECONDS: "0",

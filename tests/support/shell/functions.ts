@@ -4,8 +4,13 @@ import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
-import { signalGroup } from "../../../tools/support/signal";
+import {
+    DEFRAGMENTATION_CONSTANTS,
+    JOB_CONSTANTS,
+    UNJOINABLE_VERSIONS,
+} from "../../../components/etcd-cluster/contract/shared-constants";
 import { isEntryPoint, scriptNames, SCRIPTS, SOURCE_LINE, sourcedBy } from "../../../tools/support/scripts";
+import { signalGroup } from "../../../tools/support/signal";
 import { sandboxRoot } from "../../../tools/test-runner/sandbox";
 
 export interface Called {
@@ -147,6 +152,7 @@ export class Shell {
                     INITIAL_CLUSTER_TOKEN: "token",
                     MAX_REPLICAS: "9",
                 },
+                ...{ ...JOB_CONSTANTS, ...DEFRAGMENTATION_CONSTANTS, UNJOINABLE_VERSIONS },
                 DATA_ROOT: path.join(this.folder, "data"),
                 STATE_DIR: path.join(this.folder, "state"),
                 SCRIPTS_DIR: SCRIPTS,

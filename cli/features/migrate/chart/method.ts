@@ -1,5 +1,5 @@
 /** Chooses between a join and a copy, and refuses a source for which neither is safe. */
-import { TESTED_VERSIONS } from "../../../../components/etcd-cluster/for-cli";
+import { TESTED_VERSIONS, UNJOINABLE_VERSIONS } from "../../../../components/etcd-cluster/for-cli";
 import { printable } from "../../../terminal/output";
 import { alarmProblems, volumeProblems } from "./chart-changes";
 import { podNames, WITH_CONFIG_KEYS, type Source } from "./source";
@@ -11,12 +11,12 @@ const LOCAL_URL = /\/\/(localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\]):/;
 
 export const minorVersion = (version: string): string => /\d+\.\d+/.exec(version)?.[0] ?? version;
 
-/** Why the source must be copied, or undefined if it can be joined. scripts/member/bootstrap/adoption.sh has the same versions. */
+/** Why the source must be copied, or undefined if it can be joined. */
 export function reasonToCopy({ versions, members, down }: Source): string | undefined {
     if (members.some(({ peerUrls, clientUrls }) => [...peerUrls, ...clientUrls].join().includes("https:"))) {
         return "it has TLS";
     }
-    const forgetful = versions.find((version) => /^3\.5\.1?\d$/.test(version));
+    const forgetful = versions.find((version) => new RegExp(`^${UNJOINABLE_VERSIONS}$`).test(version));
     if (forgetful) {
         return `etcd ${forgetful} forgets that a learner was promoted (3.5.20 or later can join without an outage)`;
     }

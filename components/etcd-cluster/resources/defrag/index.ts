@@ -5,13 +5,16 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { DEFRAGMENTATION_CONSTANTS } from "../../contract/shared-constants";
 import { namesOf } from "../../names";
+import { largestQuota } from "../../settings/formats/database-quota";
 import { withDefaultResources } from "../../settings/formats/resources";
 import { resolved, type Options } from "../../settings/options";
 import { parseQuantity } from "../../settings/values/quantity";
 import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
 import { maintenanceCronJob } from "../pods/jobs";
 import { jobEnvironment, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
+import { variables } from "../pods/variables";
 import { rootLoginMounts } from "../pods/volumes";
 import { allOf, type After, type Context } from "../shared/context";
 import { registerAccess } from "../shared/rbac";
@@ -46,7 +49,8 @@ function defragmentationCronJob(options: Options, token: pulumi.Input<string>): 
             env: [
                 ...scriptEnvironment(plain, token),
                 ...jobEnvironment(),
-                { name: "VOLUME_BYTES", value: String(parseQuantity(plain.storageSize)) },
+                ...variables(DEFRAGMENTATION_CONSTANTS),
+                { name: "SPACE_BYTES", value: String(2 * largestQuota(parseQuantity(plain.storageSize)!)) },
                 ...(plain.autoCompaction === "off" ? [{ name: "COMPACTION", value: "off" }] : []),
             ],
             resources: withDefaultResources(WITH_KUBECTL, plain.helperResources),

@@ -1,4 +1,5 @@
 /** Alerts on the database, and on the memory and volume that hold it. */
+import { FRAGMENTED_SHARE, LARGE_BYTES, LEAST_GAIN_SHARE, NEAR_QUOTA_SHARE } from "../../contract/shared-constants";
 import { PVC_TEMPLATE } from "../../names";
 import type { Options } from "../../settings/options";
 import { longestInterval } from "../../settings/values/cron";
@@ -88,13 +89,13 @@ export function capacityAlerts({ name, resources }: Options<"resources">, member
     ];
 }
 
-/** Fires if a database meets the thresholds of scripts/defrag/databases.sh for more than two scheduled runs. */
+/** Fires if a database meets the thresholds of the defragmentation Job for more than two scheduled runs. */
 export function defragmentationOverdue(members: string, schedule: string): Alert {
     const size = `etcd_mvcc_db_total_size_in_bytes{${members}}`;
     const free = `(${size} - etcd_mvcc_db_total_size_in_use_in_bytes{${members}})`;
     const quota = `etcd_server_quota_backend_bytes{${members}}`;
-    const large = `${free} > 0.45 * ${size} and ${size} > 100 * 2^20`;
-    const nearQuota = `${free} > 0.1 * ${quota} and ${size} > 0.8 * ${quota}`;
+    const large = `${free} > ${FRAGMENTED_SHARE} * ${size} and ${size} > ${LARGE_BYTES}`;
+    const nearQuota = `${free} > ${LEAST_GAIN_SHARE} * ${quota} and ${size} > ${NEAR_QUOTA_SHARE} * ${quota}`;
     return {
         name: "EtcdDefragmentationOverdue",
         severity: "warning",

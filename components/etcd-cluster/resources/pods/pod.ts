@@ -2,6 +2,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { JOB_CONSTANTS, UNJOINABLE_VERSIONS } from "../../contract/shared-constants";
 import { labelsOf, namesOf, PASSWORD_KEY } from "../../names";
 import { withDefaultResources } from "../../settings/formats/resources";
 import type { Options, OptionsIn } from "../../settings/options";
@@ -115,18 +116,20 @@ export function scriptEnvironment(
             PASSWORD_KEY: passwordKey !== PASSWORD_KEY && passwordKey,
             ADOPT: options.adopt && "yes",
             JOIN_EXISTING: options.joinExisting.length > 0 && options.joinExisting.join(" "),
+            UNJOINABLE_VERSIONS: options.joinExisting.length > 0 && UNJOINABLE_VERSIONS,
         }),
     ];
 }
 
 /**
- * The variables that scripts/job/event.sh requires to identify the pod's Job. Kubernetes sets these legacy labels
+ * The variables that the modules in scripts/job/ require. Kubernetes sets the legacy labels that identify the pod's Job
  * alongside the `batch.kubernetes.io/` ones.
  */
 export function jobEnvironment(): Variables {
     return [
         fromField("JOB_NAME", "metadata.labels['job-name']"),
         fromField("JOB_UID", "metadata.labels['controller-uid']"),
+        ...variables(JOB_CONSTANTS),
     ];
 }
 

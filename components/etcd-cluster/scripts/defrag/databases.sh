@@ -7,8 +7,8 @@
 # Sets: ALARMS CANDIDATE REVISION ROLE TOTAL USED VOTER WHY
 
 MAX_LAG=${MAX_LAG:-1000}                  # Raft entries that a member may lag behind
-VOLUME_BYTES=${VOLUME_BYTES:-0}           # size of each member's volume; 0 if unknown
-LEAST_GAIN=0.1                            # fraction of the quota that defragmenting a nearly full database must free
+SPACE_BYTES=${SPACE_BYTES:-0}             # space on each member's volume for a database and its copy; 0 if unknown
+: "${LARGE_BYTES:?}" "${FRAGMENTED_SHARE:?}" "${NEAR_QUOTA_SHARE:?}" "${LEAST_GAIN_SHARE:?}" "${FULL_SHARE:?}"   # see contract/shared-constants.ts
 
 # databases_read: writes the databases file and sets LIST, VOTER and ALARMS. Fails with WHY if no member may pause.
 databases_read() {
@@ -103,22 +103,20 @@ databases_pods_stay() {
 # first. A database qualifies if it is large and fragmented, near its quota with space to gain, or listed in FULL. Defragmentation
 # writes a second copy, so a member without free space for that copy is skipped.
 databases_next_candidate() {
-    awk -v volume="$VOLUME_BYTES" -v full="${FULL:-}" -v gain="$LEAST_GAIN" '
+    awk -v space="$SPACE_BYTES" -v full="${FULL:-}" -v large="$LARGE_BYTES" -v fragmented="$FRAGMENTED_SHARE" \
+        -v near="$NEAR_QUOTA_SHARE" -v gain="$LEAST_GAIN_SHARE" '
         {
             free = $3 - $4
-            worth = ($3 >= 104857600 && free >= 0.45 * $3) || ($5 > 0 && $3 >= 0.8 * $5 && free >= gain * $5)
-            # The other files on the volume need this much space, as in the rule for the largest quota.
-            reserved = 536870912
-            if (reserved > volume / 2) reserved = volume / 2
-            if ((worth || index(full, " " $1 " ")) && (volume == 0 || $3 + $4 + reserved <= volume)) print $1, $2, $3, $4
+            worth = ($3 >= large && free >= fragmented * $3) || ($5 > 0 && $3 >= near * $5 && free >= gain * $5)
+            if ((worth || index(full, " " $1 " ")) && (space == 0 || $3 + $4 <= space)) print $1, $2, $3, $4
         }' "$STATE_DIR/databases" | sort -k 2,2 -k 1,1rn >"$SCRATCH_DIR/candidates"
     if [ ! -s "$SCRATCH_DIR/candidates" ]; then return 1; fi
     read -r CANDIDATE ROLE TOTAL USED <"$SCRATCH_DIR/candidates"
 }
 
-# databases_nearly_full: prints the lines of databases at 90% of their quota or more.
+# databases_nearly_full: prints the lines of databases at FULL_SHARE of their quota or more.
 databases_nearly_full() {
-    awk '$5 > 0 && $3 >= 0.9 * $5' "$STATE_DIR/databases"
+    awk -v full="$FULL_SHARE" '$5 > 0 && $3 >= full * $5' "$STATE_DIR/databases"
 }
 
 # databases_near_quota: prints the nearly full members with their usage, or nothing.
@@ -128,7 +126,7 @@ databases_near_quota() {
 
 # databases_without_free_space: prints the nearly full members that would be candidates if their volumes had space for the copy.
 databases_without_free_space() {
-    databases_nearly_full | awk -v set="$SET_NAME" -v gain="$LEAST_GAIN" '$3 - $4 >= gain * $5 { printf "%s%s-%s", sep, set, $1; sep = ", " }'
+    databases_nearly_full | awk -v set="$SET_NAME" -v gain="$LEAST_GAIN_SHARE" '$3 - $4 >= gain * $5 { printf "%s%s-%s", sep, set, $1; sep = ", " }'
 }
 
 # databases_read_revision: sets REVISION to the current etcd revision.

@@ -4,6 +4,7 @@
 #
 # Sets: KUBE_ERROR REVISION
 
+: "${IGNORED_ANNOTATIONS:?}" "${RESTART_VARIABLE_PREFIX:?}"   # see contract/shared-constants.ts
 UNREADY_SECONDS=${UNREADY_SECONDS:-30}        # grace period for an unready pod or another obstacle to recover by itself
 
 # pods_read: sets REVISION and STS_REPLICAS, and writes the pods file: ORDINAL UID REVISION STATE RUNS. STATE is the Ready
@@ -54,11 +55,11 @@ pods_read_template() {
     # shellcheck disable=SC2016 # the $ signs belong to the template
     {
         template='{{with .data.spec.template}}{{printf "%#v%#v" .metadata.labels .spec}}{{range $k, $v := .metadata.annotations}}'
-        template=$template'{{if not (eq $k "kubectl.kubernetes.io/restartedAt" "reloader.stakater.com/last-reloaded-from" "etcd-cluster/stamped-generation")}}'
+        template=$template'{{if not (eq $k '$IGNORED_ANNOTATIONS')}}'
         template=$template'{{printf "%q%q" $k $v}}{{end}}{{end}}{{end}}'
     }
     kube get controllerrevision "$revision" --ignore-not-found -o "go-template=$template" >"$SCRATCH_DIR/answer" || return 1
-    sed 's/, map[^{]*{}{"name":"STAKATER_[^}]*}//g' "$SCRATCH_DIR/answer" >"$STATE_DIR/template-$revision"
+    sed 's/, map[^{]*{}{"name":"'"$RESTART_VARIABLE_PREFIX"'[^}]*}//g' "$SCRATCH_DIR/answer" >"$STATE_DIR/template-$revision"
 }
 
 # pods_get uid|revision|state|runs ORDINAL: prints that field of the pod's line, or nothing if the pod does not exist.

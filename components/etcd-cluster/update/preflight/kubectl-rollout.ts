@@ -5,15 +5,14 @@
 import type { V1PodTemplateSpec } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 
+import { RESTART_ANNOTATIONS, RESTART_VARIABLE_PREFIX } from "../../contract/shared-constants";
 import { membersOf, tryRequest, type ApiServer } from "../api/api-server";
 
-/** What kubectl and Reloader put into a template to restart its pods. Must match scripts/job/pods.sh. */
 const restartMarksOf = ({ metadata, spec }: V1PodTemplateSpec): string[] =>
     [
-        metadata?.annotations?.["kubectl.kubernetes.io/restartedAt"],
-        metadata?.annotations?.["reloader.stakater.com/last-reloaded-from"],
+        ...RESTART_ANNOTATIONS.map((name) => metadata?.annotations?.[name]),
         ...(spec?.containers ?? []).flatMap(({ env = [] }) =>
-            env.filter(({ name }) => name.startsWith("STAKATER_")).map(({ value }) => value),
+            env.filter(({ name }) => name.startsWith(RESTART_VARIABLE_PREFIX)).map(({ value }) => value),
         ),
     ].filter((mark) => mark !== undefined);
 

@@ -50,19 +50,16 @@ adoption_is_compatible() {
     return 1
 }
 
-# adoption_keeps_promotions: fails with a status if a member in JOIN_EXISTING runs etcd 3.5.0 to 3.5.19. These versions do not record
-# the promotion of a learner in their database, which the new members would copy.
+# adoption_keeps_promotions: fails with a status if a member in JOIN_EXISTING runs one of UNJOINABLE_VERSIONS.
 adoption_keeps_promotions() {
     local url version
     for url in ${JOIN_EXISTING:-}; do
         version=$(etcd_http_get "$url/version" | sed -n 's/.*"etcdserver":"\([0-9.]*\).*/\1/p')
-        case $version in
-            3.5.[0-9] | 3.5.1[0-9])
-                log_reason wait-existing-cluster "WAITING to join the cluster that joinExisting names: $url runs etcd $version, which forgets that a learner was promoted. Nothing was changed there. Upgrade it to 3.5.20 or later, or run etcd-cluster migrate back and copy a snapshot. See docs/migration.md, 'Migrate with a snapshot'."
-                return 1
-                ;;
-            '') if [ "$url" = "$VOTER" ]; then return 1; fi ;;
-        esac
+        if printf '%s\n' "$version" | grep -Eqx "$UNJOINABLE_VERSIONS"; then
+            log_reason wait-existing-cluster "WAITING to join the cluster that joinExisting names: $url runs etcd $version, which forgets that a learner was promoted. Nothing was changed there. Upgrade it to 3.5.20 or later, or run etcd-cluster migrate back and copy a snapshot. See docs/migration.md, 'Migrate with a snapshot'."
+            return 1
+        fi
+        if [ -z "$version" ] && [ "$url" = "$VOTER" ]; then return 1; fi
     done
 }
 
