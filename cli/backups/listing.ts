@@ -2,8 +2,6 @@
  * Lists the backups in the store. A pod reads the store, because only the pods have its credentials,
  * its network path and its volume. Nothing here needs a member or the CronJob.
  */
-import { setTimeout as sleep } from "timers/promises";
-
 import type { V1Job, V1Pod } from "@kubernetes/client-node";
 
 import {
@@ -18,6 +16,7 @@ import type { Cluster } from "../cluster/cluster";
 import { copyPodTemplate } from "../cluster/job-template";
 import { succeeding } from "../cluster/kubectl";
 import { findPodFailure, pollJob } from "../cluster/pods";
+import { poll } from "../support/poll";
 import { formatAge, log, logOnce } from "../terminal/output";
 
 /** In milliseconds: how long the pod may take to start and to finish, and the time between polls. */
@@ -76,7 +75,7 @@ async function waitForPod(cluster: Cluster, job: string, limits: Limits, interru
     const began = performance.now();
     const report = logOnce();
     let pod: V1Pod | undefined;
-    for (; !interrupted.aborted; await sleep(limits.poll)) {
+    const name = await poll({ everyMs: limits.poll, signal: interrupted }, async () => {
         const { pods, obstacle } = await pollJob(cluster, job);
         if (pod && pods?.length === 0) {
             throw new Error(`the pod of Job ${job} was deleted before it finished`);
@@ -99,6 +98,10 @@ async function waitForPod(cluster: Cluster, job: string, limits: Limits, interru
         if (obstacle) {
             report(`waiting: ${obstacle}`);
         }
+        return undefined;
+    });
+    if (!name) {
+        throw new Error("interrupted");
     }
-    throw new Error("interrupted");
+    return name;
 }

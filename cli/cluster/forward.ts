@@ -1,10 +1,10 @@
 /** A port-forward to a member. It reconnects to another member when the pod is gone. */
 import type { ChildProcess } from "child_process";
 import { once } from "events";
-import { setTimeout as sleep } from "timers/promises";
 
 import { CLIENT_PORT } from "../../components/etcd-cluster/for-cli";
 import { interruptIfOrphaned } from "../support/orphans";
+import { poll } from "../support/poll";
 import { log } from "../terminal/output";
 import type { Cluster } from "./cluster";
 import { waitForExit } from "./kubectl";
@@ -52,15 +52,13 @@ export class Forward {
 
     private async reconnect(port: number): Promise<void> {
         const { signal } = this.stopping;
-        while (!signal.aborted) {
-            try {
-                const pod = await this.choosePod();
-                signal.throwIfAborted();
-                await this.start(pod, port);
-                return log(`- reconnected to ${pod}`);
-            } catch {
-                await sleep(1000, undefined, { signal }).catch(() => {});
-            }
-        }
+        const connect = async (): Promise<boolean> => {
+            const pod = await this.choosePod();
+            signal.throwIfAborted();
+            await this.start(pod, port);
+            log(`- reconnected to ${pod}`);
+            return true;
+        };
+        await poll({ everyMs: 1000, signal }, () => connect().catch(() => false));
     }
 }

@@ -1,6 +1,7 @@
 /** The files that commands write for the user. None replaces an earlier file unasked. */
 import * as fs from "fs";
 
+import { formatStamp } from "../../archiver/contract";
 import { Refusal } from "../terminal/errors";
 
 export interface OverwriteOptions {
@@ -15,5 +16,4 @@ export function refuseToReplace(file: string, { overwrite }: OverwriteOptions): 
 }
 
 /** A name for a snapshot of that cluster, which no earlier snapshot has. */
-export const newSnapshotName = (cluster: string): string =>
-    `${cluster}-${new Date().toISOString().replace(/[-:]|\.\d+/g, "")}.db`;
+export const newSnapshotName = (cluster: string): string => `${cluster}-${formatStamp(Date.now())}.db`;

@@ -1,12 +1,11 @@
 /** Creates a Job from the backup CronJob and shows its progress. */
-import { setTimeout as sleep } from "timers/promises";
-
 import type { V1ContainerStatus, V1Job, V1Pod } from "@kubernetes/client-node";
 
 import { NOT_SCHEDULED } from "../../backups/results";
 import type { Cluster } from "../../cluster/cluster";
 import { containerStatuses, pollJob } from "../../cluster/pods";
 import { jobEndCondition } from "../../cluster/view";
+import { poll } from "../../support/poll";
 import { formatAge, log, logOnce } from "../../terminal/output";
 
 /** Descriptions of the steps. Containers that only copy tools are reported only if they fail. */
@@ -43,20 +42,20 @@ export async function runBackup(cluster: Cluster): Promise<{ job: string; failur
 /** Shows the Job's progress until it finishes. Returns why it failed, if it did. */
 async function follow(cluster: Cluster, name: string): Promise<string | undefined> {
     const report = logOnce();
-    for (const end = performance.now() + TIMEOUT_MS; performance.now() < end; await sleep(1000)) {
+    const end = await poll({ everyMs: 1000, limitMs: TIMEOUT_MS }, async () => {
         // Read the Job first: once it has finished, the status of its pods is final. The API server may be briefly unavailable.
         const job = await cluster.get<V1Job>("job", name).catch((): V1Job => ({}));
         if (!job) {
-            return `Job ${name} was deleted before it finished`;
+            return { type: "Failed", message: `Job ${name} was deleted before it finished` };
         }
         const { pods = [], obstacle } = await pollJob(cluster, name);
         [...describeBackupProgress(pods), ...(obstacle ? [`waiting: ${obstacle}`] : [])].forEach(report);
-        const end = jobEndCondition(job);
-        if (end) {
-            return end.type === "Complete" ? undefined : (end.message ?? "the Job failed");
-        }
+        return jobEndCondition(job);
+    });
+    if (!end) {
+        return `Job ${name} has not finished within an hour`;
     }
-    return `Job ${name} has not finished within an hour`;
+    return end.type === "Complete" ? undefined : (end.message ?? "the Job failed");
 }
 
 /** One line per event, for pods in the order of their creation. A line never changes once it has appeared. */

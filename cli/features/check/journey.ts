@@ -1,7 +1,6 @@
 /** The steps of the check. Each builds on the previous one, and ends with a healthy cluster that has all its data. */
 import { spawn } from "child_process";
 import * as path from "path";
-import { setTimeout as sleep } from "timers/promises";
 
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 
@@ -11,6 +10,7 @@ import { isHealthy } from "../../cluster/evidence";
 import { collect } from "../../cluster/kubectl";
 import { memberAt, readView, type Member, type View } from "../../cluster/view";
 import { awaitSuccessor, awaitView, deleteVolume } from "../../cluster/wait";
+import { poll } from "../../support/poll";
 import { log } from "../../terminal/output";
 import { Client, type Write } from "./client";
 import type { ThrowawayStack } from "./stack";
@@ -135,12 +135,13 @@ export class Journey {
     /** Waits for one more acknowledged write, and returns all of them. */
     private async awaitNextWrite(): Promise<Write[]> {
         const { length } = await this.client.readAcknowledged();
-        for (let second = 0; second < RESUME_SECONDS; second++) {
-            await sleep(1000, undefined, { signal: this.signal });
-            const writes = await this.client.readAcknowledged();
-            if (writes.length > length) {
-                return writes;
-            }
+        const writes = await poll({ everyMs: 1000, limitMs: RESUME_SECONDS * 1000, signal: this.signal }, async () => {
+            const all = await this.client.readAcknowledged();
+            return all.length > length && all;
+        });
+        this.signal.throwIfAborted();
+        if (writes) {
+            return writes;
         }
         throw new Error(
             `for ${RESUME_SECONDS} s, no write through Service ${this.cluster.names.clientService} succeeded`,

@@ -1,11 +1,10 @@
 /** Recreates the members' pods one at a time, and keeps their data. */
-import { setTimeout as sleep } from "timers/promises";
-
 import type { Cluster } from "../../cluster/cluster";
 import { isHealthy, mayBeServing } from "../../cluster/evidence";
 import { disrupt } from "../../cluster/lock";
 import { memberNamed, type Member, type View } from "../../cluster/view";
 import { awaitSuccessor, LIMIT_MINUTES } from "../../cluster/wait";
+import { poll } from "../../support/poll";
 import { afterFirstChange } from "../../terminal/errors";
 import { log, logOnce } from "../../terminal/output";
 import { refuseIfChanged, type Plan, type Step } from "../../terminal/plan";
@@ -35,14 +34,11 @@ async function stop(cluster: Cluster, plan: Plan, step: Step, needsAll: boolean)
         refuseIfChanged({ ...plan, steps: [step] }, planRestart(view, member.ordinal));
         return () => stopNow(view, member, report);
     };
-    const end = performance.now() + LIMIT_MINUTES * 60_000;
-    while (!(await disrupt(cluster, `restart ${step.member}`, decide))) {
-        if (performance.now() > end) {
-            throw new Error(
-                `${step.member} could not be evicted within ${LIMIT_MINUTES} min. Next: ${cluster.command("doctor")}`,
-            );
-        }
-        await sleep(5000);
+    const timing = { everyMs: 5000, limitMs: LIMIT_MINUTES * 60_000 };
+    if (!(await poll(timing, () => disrupt(cluster, `restart ${step.member}`, decide)))) {
+        throw new Error(
+            `${step.member} could not be evicted within ${LIMIT_MINUTES} min. Next: ${cluster.command("doctor")}`,
+        );
     }
 }
 

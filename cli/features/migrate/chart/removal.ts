@@ -1,6 +1,4 @@
 /** Stops the old members and removes them, one at a time. Each step follows from the cluster's state, so it can be repeated. */
-import { setTimeout as sleep } from "timers/promises";
-
 import type { Cluster } from "../../../cluster/cluster";
 import { isHealthy, isLeaving } from "../../../cluster/evidence";
 import { succeeding } from "../../../cluster/kubectl";
@@ -8,6 +6,7 @@ import { disrupt } from "../../../cluster/lock";
 import type { OldMember } from "../../../cluster/old-members";
 import { readView, type View } from "../../../cluster/view";
 import { awaitView } from "../../../cluster/wait";
+import { poll } from "../../../support/poll";
 import { log } from "../../../terminal/output";
 import { readBoundSource } from "./binding";
 import { volumeProblems } from "./chart-changes";
@@ -15,7 +14,7 @@ import type { Migration } from "./progress";
 
 const STOP_MINUTES = 10;
 const POLL_MS = 1000;
-const REMOVAL_ATTEMPTS = 10;
+const REMOVAL_MS = 30_000;
 
 const readReplicas = async (migration: Migration): Promise<number> =>
     (await readBoundSource(migration))?.spec?.replicas ?? 0;
@@ -87,19 +86,18 @@ async function retire(migration: Migration, view: View, ordinal: number): Promis
 
 /** Removes a member, unless the chart's hook already has. It retries, because etcd refuses for a few seconds after a connection changes. */
 export async function removeMember(cluster: Cluster, pod: string, id: string, ...flags: string[]): Promise<void> {
-    for (let attempt = 1; ; attempt++) {
-        try {
-            await cluster.etcdctl(pod, ["member", "remove", id, ...flags]);
-            return;
-        } catch (error) {
-            if ((error as Error).message.includes("member not found")) {
-                return;
-            }
-            if (attempt === REMOVAL_ATTEMPTS) {
-                throw error;
-            }
-            await sleep(POLL_MS);
-        }
+    let failure: unknown;
+    const isRemoved = await poll({ everyMs: POLL_MS, limitMs: REMOVAL_MS }, () =>
+        cluster.etcdctl(pod, ["member", "remove", id, ...flags]).then(
+            () => true,
+            (error: Error) => {
+                failure = error;
+                return error.message.includes("member not found");
+            },
+        ),
+    );
+    if (!isRemoved) {
+        throw failure;
     }
 }
 
@@ -115,12 +113,12 @@ async function stopPod(migration: Migration, ordinal: number): Promise<void> {
         await succeeding(old.kubectl.run(["scale", "statefulset", old.name, ...flags]), `scale ${old.name}`);
     }
     const pod = `${old.name}-${ordinal}`;
-    for (const end = performance.now() + STOP_MINUTES * 60_000; performance.now() < end; await sleep(POLL_MS)) {
+    const hasStopped = await poll({ everyMs: POLL_MS, limitMs: STOP_MINUTES * 60_000 }, async () => {
         const isGone = !(await old.get("pod", pod));
         await failIfScaledUp(migration, ordinal);
-        if (isGone) {
-            return;
-        }
+        return isGone;
+    });
+    if (!hasStopped) {
+        throw new Error(`${pod} has not stopped within ${STOP_MINUTES} min. Delete it, and run: ${next}`);
     }
-    throw new Error(`${pod} has not stopped within ${STOP_MINUTES} min. Delete it, and run: ${next}`);
 }
