@@ -75,7 +75,10 @@ export const SUPPORTED = [
 /** Its pod is Ready, but kubectl exec fails. */
 export const unseen = (ordinal: number): Member => ({ ...silent(ordinal), isReady: true });
 
-export const LEADERLESS = { hasQuorum: false, status: "NOT READY: member a0 has no leader" };
+export const LEADERLESS = {
+    hasQuorum: false,
+    status: "NOT READY: member a0 has no leader\nreason-code: unready-no-leader",
+};
 export const supported = (members: Member[], more: Partial<View> = {}) =>
     view(members, { ...more, objects: [...SUPPORTED, ...(more.objects ?? [])] });
 export const deleting = (each: Member, part: "pod" | "claim"): Member => ({

@@ -17,8 +17,8 @@ import { cluster, member, silent, view } from "../../support/unit/cli-view";
 
 const NOW = new Date("2026-03-01T12:10:00Z");
 const first = (reading: View) => diagnose(reading, [], NOW)[0]!;
-const leaderless = { hasQuorum: false, status: "NOT READY: member a0 has no leader; fewer than a quorum" };
-const empty = { hasQuorum: false, hasData: false, metrics: undefined, status: "WAITING to join: no voter" };
+const leaderless = { hasQuorum: false, status: "NOT READY: member a0 has no leader\nreason-code: unready-no-leader" };
+const empty = { hasQuorum: false, hasData: false, metrics: undefined, status: "WAITING\nreason-code: wait-quorum" };
 
 describe("the doctor", () => {
     it("finds nothing in a healthy cluster", () =>
@@ -46,28 +46,28 @@ describe("the doctor", () => {
 
     it("puts a cause that explains the missing quorum first", () => {
         const causes = {
-            "scaled-down-too-far": "NOT READY: member a0 has no leader: the cluster has 3 members, but",
-            "certificate-refused": "NOT READY: member a0 has no leader, and members refuse certificates (x)",
-            "out-of-memory": "CRASHED: etcd was killed (exit 137)",
-            "volume-rolled-back": "HELD: the volume of db-0 was rolled back: it is at epoch 1",
+            "scaled-down-too-far": "unready-scaled-down members=3",
+            "certificate-refused": "unready-certificate",
+            "out-of-memory": "crash-memory",
+            "volume-rolled-back": "held-rolled-back",
         };
-        for (const [id, status] of Object.entries(causes)) {
+        for (const [id, code] of Object.entries(causes)) {
+            const status = `text\nreason-code: ${code}`;
             assert.equal(first(view([member(0, { hasQuorum: false, status })])).id, id);
         }
     });
 
     it("tells a member that is on its way from one that needs help", () => {
         const causes = {
-            "member a2 is a learner, catching up": "starting",
-            "joining the cluster as member a2": "starting",
-            "NOT READY: ConfigMap db-formation says that the cluster was recovered from another member's disk":
-                "fenced",
-            "WAITING: a recovery from the data of db-2 was requested, but it has no data": "recovering",
-            "WAITING to join: too many voters are down for etcd to add a member": "join-blocked",
-            "REFUSED: the volume of db-2 holds a copy of the data of db-1": "cloned-volume",
-            "WAITING: cannot write to the volume at /var/run/etcd": "volume-unusable",
+            starting: "starting",
+            "unready-generation": "fenced",
+            "wait-recovery-without-data": "recovering",
+            "wait-voters": "join-blocked",
+            "refused-clone": "cloned-volume",
+            "wait-volume-unusable": "volume-unusable",
         };
-        for (const [status, id] of Object.entries(causes)) {
+        for (const [code, id] of Object.entries(causes)) {
+            const status = `text\nreason-code: ${code}`;
             assert.equal(first(view([member(0), member(1), member(2, { hasQuorum: false, status })])).id, id);
         }
     });
@@ -95,7 +95,7 @@ describe("the doctor", () => {
                 view([
                     member(0, {
                         hasQuorum: false,
-                        status: `NOT READY: auth is off and there is a user '${user}' that this`,
+                        status: `text\nreason-code: unready-unknown-user user=${user}`,
                     }),
                 ]),
             ).next;
