@@ -5,6 +5,7 @@
 import type { V1Job, V1Pod } from "@kubernetes/client-node";
 
 import {
+    poll,
     LISTING_CONTAINER,
     parseListing,
     REFRESHING_UPDATE,
@@ -16,7 +17,6 @@ import type { Cluster } from "../cluster/cluster";
 import { copyPodTemplate } from "../cluster/job-template";
 import { succeeding } from "../cluster/kubectl";
 import { findPodFailure, pollJob } from "../cluster/pods";
-import { poll } from "../support/poll";
 import { formatAge, log, logOnce } from "../terminal/output";
 
 /** In milliseconds: how long the pod may take to start and to finish, and the time between polls. */

@@ -2,9 +2,8 @@
 import type { ChildProcess } from "child_process";
 import { once } from "events";
 
-import { CLIENT_PORT } from "../../components/etcd-cluster/for-cli";
+import { poll, CLIENT_PORT } from "../../components/etcd-cluster/for-cli";
 import { interruptIfOrphaned } from "../support/orphans";
-import { poll } from "../support/poll";
 import { log } from "../terminal/output";
 import type { Cluster } from "./cluster";
 import { waitForExit } from "./kubectl";
@@ -59,6 +58,6 @@ export class Forward {
             log(`- reconnected to ${pod}`);
             return true;
         };
-        await poll({ everyMs: 1000, signal }, () => connect().catch(() => false));
+        await poll({ signal }, () => connect().catch(() => false));
     }
 }

@@ -1,6 +1,5 @@
 /** Waits for a state of the cluster, and reports what the members are doing meanwhile. */
-import { setTimeout as sleep } from "timers/promises";
-
+import { poll } from "../../components/etcd-cluster/for-cli";
 import { afterFirstChange, Refusal } from "../terminal/errors";
 import { log, logOnce } from "../terminal/output";
 import type { Step } from "../terminal/plan";
@@ -22,8 +21,7 @@ export async function awaitView(
     isDone: (view: View) => boolean | Promise<boolean>,
 ): Promise<View> {
     const report = logOnce();
-    const end = performance.now() + LIMIT_MINUTES * 60_000;
-    while (performance.now() < end) {
+    const done = await poll({ everyMs: POLL_MS, limitMs: LIMIT_MINUTES * 60_000 }, async () => {
         const view = await readView(cluster).catch((error: Error) =>
             // An update has changed the cluster's version meanwhile, so waiting cannot help.
             error instanceof Refusal ? afterFirstChange()(error) : report(error.message),
@@ -37,9 +35,12 @@ export async function awaitView(
             const reason = code === "silent" ? "the pod does not answer" : text.split(". ")[0]!;
             report(`${member.name}: ${TRANSIENT.includes(code) ? "waiting for an earlier step" : reason}`);
         }
-        await sleep(POLL_MS);
+        return undefined;
+    });
+    if (!done) {
+        throw new Error(`timed out after ${LIMIT_MINUTES} min waiting for ${goal}. Next: ${cluster.command("doctor")}`);
     }
-    throw new Error(`timed out after ${LIMIT_MINUTES} min waiting for ${goal}. Next: ${cluster.command("doctor")}`);
+    return done;
 }
 
 /** Waits until the member has a new pod, and `isDone` holds for it. */

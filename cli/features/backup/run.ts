@@ -1,11 +1,11 @@
 /** Creates a Job from the backup CronJob and shows its progress. */
 import type { V1ContainerStatus, V1Job, V1Pod } from "@kubernetes/client-node";
 
+import { poll } from "../../../components/etcd-cluster/for-cli";
 import { NOT_SCHEDULED } from "../../backups/results";
 import type { Cluster } from "../../cluster/cluster";
 import { containerStatuses, pollJob } from "../../cluster/pods";
 import { jobEndCondition } from "../../cluster/view";
-import { poll } from "../../support/poll";
 import { formatAge, log, logOnce } from "../../terminal/output";
 
 /** Descriptions of the steps. Containers that only copy tools are reported only if they fail. */
@@ -42,7 +42,7 @@ export async function runBackup(cluster: Cluster): Promise<{ job: string; failur
 /** Shows the Job's progress until it finishes. Returns why it failed, if it did. */
 async function follow(cluster: Cluster, name: string): Promise<string | undefined> {
     const report = logOnce();
-    const end = await poll({ everyMs: 1000, limitMs: TIMEOUT_MS }, async () => {
+    const end = await poll({ limitMs: TIMEOUT_MS }, async () => {
         // Read the Job first: once it has finished, the status of its pods is final. The API server may be briefly unavailable.
         const job = await cluster.get<V1Job>("job", name).catch((): V1Job => ({}));
         if (!job) {

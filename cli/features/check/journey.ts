@@ -4,13 +4,12 @@ import * as path from "path";
 
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 
-import type { PlainArgs } from "../../../components/etcd-cluster/for-cli";
+import { poll, type PlainArgs } from "../../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../../cluster/cluster";
 import { isHealthy } from "../../cluster/evidence";
 import { collect } from "../../cluster/kubectl";
 import { memberAt, readView, type Member, type View } from "../../cluster/view";
 import { awaitSuccessor, awaitView, deleteVolume } from "../../cluster/wait";
-import { poll } from "../../support/poll";
 import { log } from "../../terminal/output";
 import { Client, type Write } from "./client";
 import type { ThrowawayStack } from "./stack";
@@ -135,7 +134,7 @@ export class Journey {
     /** Waits for one more acknowledged write, and returns all of them. */
     private async awaitNextWrite(): Promise<Write[]> {
         const { length } = await this.client.readAcknowledged();
-        const writes = await poll({ everyMs: 1000, limitMs: RESUME_SECONDS * 1000, signal: this.signal }, async () => {
+        const writes = await poll({ limitMs: RESUME_SECONDS * 1000, signal: this.signal }, async () => {
             const all = await this.client.readAcknowledged();
             return all.length > length && all;
         });

@@ -1,10 +1,10 @@
 /** Recreates the members' pods one at a time, and keeps their data. */
+import { poll } from "../../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../../cluster/cluster";
 import { isHealthy, mayBeServing } from "../../cluster/evidence";
 import { disrupt } from "../../cluster/lock";
 import { memberNamed, type Member, type View } from "../../cluster/view";
 import { awaitSuccessor, LIMIT_MINUTES } from "../../cluster/wait";
-import { poll } from "../../support/poll";
 import { afterFirstChange } from "../../terminal/errors";
 import { log, logOnce } from "../../terminal/output";
 import { refuseIfChanged, type Plan, type Step } from "../../terminal/plan";

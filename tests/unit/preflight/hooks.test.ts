@@ -1,5 +1,6 @@
 // The checks that ask the API server, called as the engine calls them: the namespace, the members' pod and the Jobs' pods.
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import timers from "timers/promises";
 
 import type { V1Pod } from "@kubernetes/client-node";
@@ -32,7 +33,6 @@ interface Setup {
 describe("the preflight checks", () => {
     const server = new ApiServerStub();
     const lines = () => server.requests.map(({ line }) => line);
-    const { setTimeout } = timers;
     let waitedSeconds = 0;
 
     before(() => server.start());
@@ -40,10 +40,11 @@ describe("the preflight checks", () => {
     beforeEach(() => {
         server.requests = [];
         waitedSeconds = 0;
-        Object.assign(timers, { setTimeout: async (ms: number) => void (waitedSeconds += ms / 1000) });
+        mock.method(timers, "setTimeout", async (ms: number) => void (waitedSeconds += ms / 1000));
+        mock.method(performance, "now", () => waitedSeconds * 1000);
     });
     afterEach(() => {
-        Object.assign(timers, { setTimeout });
+        mock.restoreAll();
         pulumi.runtime.setAllConfig({});
     });
 

@@ -1,5 +1,6 @@
 // What the program does about the objects that an interrupted update has left. tests/chaos/cancel has the real kills.
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import timers from "timers/promises";
 
 import * as pulumi from "@pulumi/pulumi";
@@ -17,13 +18,16 @@ const labels = { "k8s-app": "db" };
 
 describe("an object that exists before Pulumi creates it", () => {
     const server = new ApiServerStub();
-    const { setTimeout } = timers;
     const deletions = () => server.requests.filter(({ line }) => line.startsWith("DELETE"));
 
     before(() => server.start());
     after(() => server.stop());
-    beforeEach(() => void Object.assign(timers, { setTimeout: async () => undefined }));
-    afterEach(() => void Object.assign(timers, { setTimeout }));
+    beforeEach(() => {
+        let now = 0;
+        mock.method(timers, "setTimeout", async (ms: number) => void (now += ms));
+        mock.method(performance, "now", () => now);
+    });
+    afterEach(() => mock.restoreAll());
 
     /** Runs the hook, or with `reverted` the cleanup. Returns whether the object was deleted. */
     async function isDeleted(

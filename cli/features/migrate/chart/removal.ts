@@ -1,4 +1,5 @@
 /** Stops the old members and removes them, one at a time. Each step follows from the cluster's state, so it can be repeated. */
+import { poll } from "../../../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../../../cluster/cluster";
 import { isHealthy, isLeaving } from "../../../cluster/evidence";
 import { succeeding } from "../../../cluster/kubectl";
@@ -6,14 +7,12 @@ import { disrupt } from "../../../cluster/lock";
 import type { OldMember } from "../../../cluster/old-members";
 import { readView, type View } from "../../../cluster/view";
 import { awaitView } from "../../../cluster/wait";
-import { poll } from "../../../support/poll";
 import { log } from "../../../terminal/output";
 import { readBoundSource } from "./binding";
 import { volumeProblems } from "./chart-changes";
 import type { Migration } from "./progress";
 
 const STOP_MINUTES = 10;
-const POLL_MS = 1000;
 const REMOVAL_MS = 30_000;
 
 const readReplicas = async (migration: Migration): Promise<number> =>
@@ -87,7 +86,7 @@ async function retire(migration: Migration, view: View, ordinal: number): Promis
 /** Removes a member, unless the chart's hook already has. It retries, because etcd refuses for a few seconds after a connection changes. */
 export async function removeMember(cluster: Cluster, pod: string, id: string, ...flags: string[]): Promise<void> {
     let failure: unknown;
-    const isRemoved = await poll({ everyMs: POLL_MS, limitMs: REMOVAL_MS }, () =>
+    const isRemoved = await poll({ limitMs: REMOVAL_MS }, () =>
         cluster.etcdctl(pod, ["member", "remove", id, ...flags]).then(
             () => true,
             (error: Error) => {
@@ -113,7 +112,7 @@ async function stopPod(migration: Migration, ordinal: number): Promise<void> {
         await succeeding(old.kubectl.run(["scale", "statefulset", old.name, ...flags]), `scale ${old.name}`);
     }
     const pod = `${old.name}-${ordinal}`;
-    const hasStopped = await poll({ everyMs: POLL_MS, limitMs: STOP_MINUTES * 60_000 }, async () => {
+    const hasStopped = await poll({ limitMs: STOP_MINUTES * 60_000 }, async () => {
         const isGone = !(await old.get("pod", pod));
         await failIfScaledUp(migration, ordinal);
         return isGone;

@@ -2,7 +2,7 @@
 import type { V1StatefulSet } from "@kubernetes/client-node";
 
 import { STAMP } from "../../names";
-import { pollUntil } from "../../util/poll";
+import { poll } from "../../util/poll";
 import type { ApiServer } from "../api/api-server";
 
 const CONTROLLER_SECONDS = 10;
@@ -19,7 +19,7 @@ export async function stampRevision({ apps }: ApiServer, namespace: string, name
         set = await apps.readNamespacedStatefulSet({ name, namespace });
         return set.status?.observedGeneration === set.metadata!.generation;
     };
-    if (await pollUntil(CONTROLLER_SECONDS, isObserved)) {
+    if (await poll({ limitMs: CONTROLLER_SECONDS * 1000 }, isObserved)) {
         const value = String(set.metadata!.generation! + 1);
         const path = `/metadata/annotations/${STAMP.replace("/", "~1")}`;
         const body = [path, `/spec/template${path}`].map((each) => ({ op: "add", path: each, value }));

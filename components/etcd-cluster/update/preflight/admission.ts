@@ -6,7 +6,7 @@ import type { V1Pod, V1StatefulSet } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 
 import { PVC_TEMPLATE } from "../../names";
-import { pollUntil } from "../../util/poll";
+import { poll } from "../../util/poll";
 import { redacted } from "../../util/redact";
 import { isFinalRefusal, rejectionOf, type ApiServer, type Connect } from "../api/api-server";
 import { quotaShortfall } from "./resource-quota";
@@ -47,7 +47,7 @@ export async function checkAdmission(
         refusal = await findRefusal();
         return refusal === undefined;
     };
-    if (!(await pollUntil(WAIT_SECONDS, isAdmitted))) {
+    if (!(await poll({ limitMs: WAIT_SECONDS * 1000 }, isAdmitted))) {
         const error = `refused, the members were not changed: Kubernetes would not create their new pods: ${refusal}. Fix the cause or revert the change, then run pulumi up again. See docs/troubleshooting.md, 'Kubernetes refuses a pod'.`;
         throw new Error(redacted(error, secrets));
     }

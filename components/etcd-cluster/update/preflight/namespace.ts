@@ -4,7 +4,7 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { pollUntil } from "../../util/poll";
+import { poll } from "../../util/poll";
 import { rejectionOf, type Connect } from "../api/api-server";
 import { kubectlFor } from "../api/commands";
 
@@ -26,7 +26,7 @@ export async function checkNamespace(connect: Connect, name: string, shown = nam
         );
         return;
     }
-    if (await pollUntil(WAIT_SECONDS, async () => !(await isMissing()))) {
+    if (await poll({ limitMs: WAIT_SECONDS * 1000 }, async () => !(await isMissing()))) {
         return;
     }
     throw new Error(

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { setTimeout as sleep } from "timers/promises";
 
 import { namesOf, REFRESHING_UPDATE } from "../../names";
-import { pollUntil } from "../../util/poll";
+import { poll } from "../../util/poll";
 import { listJobPods, rejectionOf, tryRequest, type ApiServer, type ObjectReference } from "../api/api-server";
 import { kubectlFor, leftoverError } from "../api/commands";
 import type { Creation, Journal } from "./journal";
@@ -53,7 +53,7 @@ export async function removeLeftover(api: ApiServer, leftover: Leftover, cluster
         throw leftoverError(api, leftover, `It could not be deleted (${rejection.message}). Once that is fixed:`);
     }
     const isGone = async () => (await rejectionOf(api.objects.read(leftover)))?.reason === "NotFound";
-    if (!(await pollUntil(DELETION_SECONDS, isGone))) {
+    if (!(await poll({ limitMs: DELETION_SECONDS * 1000 }, isGone))) {
         throw leftoverError(api, leftover, "Its deletion has not finished. If that is because a node is down:");
     }
 }
