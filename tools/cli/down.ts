@@ -1,5 +1,4 @@
 /** `npm run down`: destroys the stack. The local cluster is removed entirely. A user's cluster keeps the PVCs. */
-import * as fs from "fs";
 import * as path from "path";
 
 import { deleteKindCluster, hasKindCluster } from "../dev-cluster/kind";
@@ -7,6 +6,7 @@ import { localClusterStatus, stopLocalCluster } from "../dev-cluster/kubernetes"
 import { withLock } from "../support/lock";
 import { say } from "../support/progress";
 import { prepareStack } from "./prepare";
+import { removeProject } from "./project";
 import { openSession, withSession, type Session } from "./session";
 import { STACK } from "./stack";
 import { confirmation, LOCAL, targetOf, type Choice, type Target } from "./target";
@@ -41,7 +41,7 @@ async function downLocal(choice: Choice, target: Target): Promise<number> {
             }
         }
         await stopLocalCluster(LOCAL);
-        fs.rmSync(target.directory, { recursive: true, force: true });
+        removeProject(target.directory);
         say(
             "- removed the local cluster and all its stacks, so `pulumi stack rm` is not needed; the tools stay in the cache",
         );
@@ -54,7 +54,7 @@ function downKind({ directory }: Target): Promise<number> {
     return withLock(path.join(directory, "lock"), "the stack", async () => {
         const exists = hasKindCluster(directory);
         await deleteKindCluster(directory);
-        fs.rmSync(directory, { recursive: true, force: true });
+        removeProject(directory);
         say(
             exists
                 ? "- removed the kind cluster and all its stacks; the tools stay in the cache"

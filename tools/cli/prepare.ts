@@ -3,9 +3,8 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { isAlive } from "../support/lock";
-import { CHECKOUT } from "../support/paths";
 import { say } from "../support/progress";
-import { collect, must } from "../support/run";
+import { collect } from "../support/run";
 import { engineFile, STACK, type Stack } from "./stack";
 
 /** An engine that outlived its command, for example after kill -9, must stop before another one starts. */
@@ -26,13 +25,11 @@ async function stopOldEngine(directory: string): Promise<void> {
 export async function prepareStack(stack: Stack): Promise<void> {
     await stopOldEngine(stack.directory);
     if (!stack.exists()) {
-        // `stack init` writes its salt next to the Pulumi.yaml that it finds. A copy keeps the checkout clean.
-        fs.copyFileSync(path.join(CHECKOUT, "Pulumi.yaml"), path.join(stack.directory, "Pulumi.yaml"));
-        await must(["pulumi", "stack", "init", STACK, "--non-interactive"], { cwd: stack.directory, env: stack.env });
+        await stack.read("stack", "init", STACK, "--non-interactive");
         return;
     }
     // No other run is active, so any stack lock was left by a killed one.
-    await collect(["pulumi", "cancel", "--yes", "--stack", STACK], { cwd: CHECKOUT, env: stack.env });
+    await collect(["pulumi", "cancel", "--yes", "--stack", STACK], { cwd: stack.directory, env: stack.env });
     await adoptPending(stack);
 }
 

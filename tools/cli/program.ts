@@ -5,9 +5,8 @@ import { runTests } from "../test-runner";
 import { runAllTests } from "../test-runner/all";
 import { testMutations } from "../test-runner/mutations";
 import { bench } from "./bench";
-import type { StackChoice } from "./connection";
 import { down } from "./down";
-import { etcdCluster } from "./etcd-cluster";
+import { status } from "./etcd-cluster";
 import { explore } from "./explore";
 import { shell } from "./shell";
 import { up } from "./up";
@@ -28,8 +27,8 @@ export function createProgram(): Command {
     return program;
 }
 
-async function finish(status: Promise<number>): Promise<void> {
-    process.exitCode = await status;
+async function finish(exitCode: Promise<number>): Promise<void> {
+    process.exitCode = await exitCode;
 }
 
 function addClusterCommands(program: Command): void {
@@ -55,9 +54,7 @@ function addClusterCommands(program: Command): void {
     );
     onStack("status", "Shows members, backups, certificates and the next scheduled Jobs.")
         .option("--json", "print JSON")
-        .action((options: StackChoice & { json?: boolean }) =>
-            finish(etcdCluster(options, ["status", ...(options.json ? ["--output=json"] : [])])),
-        );
+        .action((options) => finish(status(options)));
     onStack("shell", "Opens a shell in which pulumi, kubectl and etcd-cluster work on the stack.")
         .argument("[command...]", "run this instead")
         .passThroughOptions()

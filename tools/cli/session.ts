@@ -8,8 +8,8 @@ import { withLock } from "../support/lock";
 import { say } from "../support/progress";
 import { resolveTools } from "../toolchain";
 import { clusterTools } from "../toolchain/cluster";
+import { kubeconfigFor } from "./kubeconfig";
 import { openStack, STACK, type Stack } from "./stack";
-import { kubeconfigFor } from "./stack-context";
 import { LOCAL, targetOf, type Choice, type Target } from "./target";
 
 export interface Session {

@@ -1,6 +1,6 @@
 /**
  * The stack `dev` that `npm run up` manages on one target. It has a local file backend, a generated passphrase, and its
- * own copy of Pulumi.dev.yaml. The copy keeps the checkout clean, because `stack init` writes a salt into that file.
+ * own copy of Pulumi.dev.yaml.
  */
 import * as crypto from "crypto";
 import * as fs from "fs";
@@ -14,6 +14,7 @@ import { cacheDirectory, CHECKOUT } from "../support/paths";
 import { find, pathWith } from "../toolchain/packages";
 import { pulumiEnvironment } from "../toolchain/pulumi";
 import { kubectlOf, type Kubectl } from "./kubectl";
+import { linkProject } from "./project";
 import type { Target } from "./target";
 
 export const STACK = "dev";
@@ -24,7 +25,7 @@ export interface Stack {
     /** Always true on the local cluster. On a user's cluster, kubectl must be on the user's PATH. */
     hasKubectl: boolean;
     kubectl: Kubectl;
-    /** Runs `pulumi` in the checkout, attached to the terminal. */
+    /** Runs `pulumi` in the trial's project, attached to the terminal. */
     pulumi(...args: string[]): Promise<number>;
     /** Runs `pulumi` and returns its standard output. */
     read(...args: string[]): Promise<string>;
@@ -39,6 +40,7 @@ export async function openStack(
     programs: string[],
 ): Promise<Stack> {
     fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
+    linkProject(directory);
     const settings = path.join(directory, `Pulumi.${STACK}.yaml`);
     if (!fs.existsSync(settings)) {
         fs.copyFileSync(path.join(CHECKOUT, `Pulumi.${STACK}.yaml`), settings);
@@ -53,7 +55,7 @@ export async function openStack(
         // The stand-in Kubernetes provider refuses any other cluster.
         PULUMI_ETCD_TRIAL_KUBECONFIG: kubeconfig,
         PULUMI_STACK: STACK,
-        PULUMI_OPTION_CONFIG_FILE: settings,
+        PULUMI_OPTION_CONFIG_FILE: undefined,
         // A separate Pulumi home leaves the user's own selected stack unchanged.
         PULUMI_HOME: cacheDirectory("pulumi-home"),
     };
@@ -61,8 +63,8 @@ export async function openStack(
     return {
         directory,
         env,
-        pulumi: (...args) => show(argv(args), { cwd: CHECKOUT, env, onStart: (pid) => recordEngine(directory, pid) }),
-        read: (...args) => must(argv(args), { cwd: CHECKOUT, env }),
+        pulumi: (...args) => show(argv(args), { cwd: directory, env, onStart: (pid) => recordEngine(directory, pid) }),
+        read: (...args) => must(argv(args), { cwd: directory, env }),
         hasKubectl: find("kubectl", env.PATH) !== undefined,
         kubectl: kubectlOf(enter, env),
         exists: () => stackExists(directory),

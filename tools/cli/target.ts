@@ -5,13 +5,12 @@
  */
 import * as crypto from "crypto";
 import * as fs from "fs";
-import * as os from "os";
-import * as path from "path";
 
 import { readKubeconfig, targetOf as findCluster } from "../../components/etcd-cluster/util/kubernetes-target";
 import { hasKindCluster } from "../dev-cluster/kind";
 import { localClusterUnavailable } from "../dev-cluster/kubernetes";
 import { cacheDirectory } from "../support/paths";
+import { defaultKubeconfig } from "./kubeconfig";
 
 export interface Choice {
     context?: string;
@@ -20,7 +19,7 @@ export interface Choice {
 }
 
 export interface Target {
-    /** Holds the state, the settings and the passphrase of this target's stack. */
+    /** The Pulumi project of this target, with its state and passphrase. */
     directory: string;
     /** The user's cluster. Undefined for the built-in cluster and for kind. */
     own?: { context: string; server: string; kubeconfig: string };
@@ -47,8 +46,6 @@ function localTarget({ kind }: Choice): Target {
     const isKind = kind || (hasKindCluster(directory) && !fs.existsSync(LOCAL.home)) || localClusterUnavailable();
     return isKind ? { directory, isKind: true } : { directory: cacheDirectory("stacks", "local") };
 }
-
-export const defaultKubeconfig = () => process.env.KUBECONFIG || path.join(os.homedir(), ".kube/config");
 
 export function targetOf(choice: Choice): Target {
     refuseInsideLocalShell();

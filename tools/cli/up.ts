@@ -1,8 +1,7 @@
 /** `npm run up`: starts the local cluster unless the user named one, runs `pulumi up`, and shows the member table. */
 import { NO_KUBECTL } from "../../cli/cluster/kubectl";
 import { duration, say } from "../support/progress";
-import { locationOf } from "./cluster-of-stack";
-import { runOn } from "./etcd-cluster";
+import { showTrialStatus } from "./etcd-cluster";
 import { prepareStack } from "./prepare";
 import { withSession } from "./session";
 import { STACK } from "./stack";
@@ -10,7 +9,8 @@ import { confirmation, type Choice } from "./target";
 
 export async function up(choice: Choice): Promise<number> {
     const start = Number(process.env.COMMAND_STARTED ?? Date.now());
-    return withSession(choice, true, async ({ stack, target, context, enter }) => {
+    return withSession(choice, true, async (session) => {
+        const { stack, target, context } = session;
         await prepareStack(stack);
         await stack.read("config", "set", "kubernetes:context", context, "--stack", STACK);
         const options = ["--stack", STACK, "--suppress-permalink=true", ...confirmation(target, choice)];
@@ -19,7 +19,7 @@ export async function up(choice: Choice): Promise<number> {
             return status;
         }
         if (stack.hasKubectl) {
-            await runOn({ enter, env: stack.env }, await locationOf(stack), ["status"]);
+            await showTrialStatus(session);
         } else {
             say(`- the cluster is up; no member table, because ${NO_KUBECTL}`);
         }

@@ -31,14 +31,14 @@ describe("the commands on a stack that pulumi up created", () => {
             await healthy(3, async () => (await run("status")).stdout);
             const line = "kubectl get statefulset -o name --namespace $(pulumi stack output namespace)";
             const { stdout, stderr } = await run("shell", "--stack", "test", line);
-            assert.match(stderr, /^- using stack test: context local, server https:/m);
+            assert.match(stderr, /^- using stack test$/m);
             assert.equal(stdout, `statefulset.apps/${stack.name}\n`);
             // The shared stack has no backups. The API server's answer shows that the command reached it.
             await assert.rejects(
                 run("shell", "etcd-cluster backup now --stack test"),
                 /backups are not enabled for this cluster.*not found/,
             );
-            await assert.rejects(run("status", "--context", "another"), /context another leads to/);
+            await assert.rejects(run("status", "--context", "another"), /127\.0\.0\.1:1\b/);
             assert.equal(fs.existsSync(cache), false, "the commands installed tools or created a stack");
         }));
 });
@@ -47,7 +47,7 @@ describe("the commands on a stack that pulumi up created", () => {
 function withAnotherCurrentContext(file: string): string {
     const config = new KubeConfig();
     config.loadFromFile(file);
-    config.addCluster({ name: "another", server: "https://another.invalid", skipTLSVerify: false });
+    config.addCluster({ name: "another", server: "https://127.0.0.1:1", skipTLSVerify: false });
     config.addContext({ name: "another", cluster: "another", user: config.getUsers()[0]!.name });
     config.setCurrentContext("another");
     return config.exportConfig();

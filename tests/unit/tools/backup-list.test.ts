@@ -7,8 +7,6 @@ import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
 import { findBackup } from "../../../cli/features/restore/restore";
 import { parseListing } from "../../../components/etcd-cluster/for-cli";
-import { locationOf } from "../../../tools/cli/cluster-of-stack";
-import type { Stack } from "../../../tools/cli/stack";
 import type { Outcome } from "../../../tools/support/run";
 import { view } from "../../support/unit/cli-view";
 
@@ -208,18 +206,6 @@ describe("the Job that lists the backups", () => {
         };
         assert.equal((await run({ "get pods": [interrupt] })).result, "error: interrupted");
         assert.deepEqual(process.listeners("SIGINT"), before);
-    });
-
-    it("is located through the state of a stack of npm run up that has no outputs", async () => {
-        const stack = (...resources: object[]) =>
-            ({
-                exists: () => true,
-                read: async () => JSON.stringify({ deployment: { resources } }),
-            }) as unknown as Stack;
-        const component = { type: "etcd:index:EtcdCluster", inputs: { name: "db", namespace: "infra" } };
-        const { statefulSet, namespace } = await locationOf(stack({ type: "pulumi:pulumi:Stack" }, component));
-        assert.deepEqual([statefulSet, namespace], ["db", "infra"]);
-        await assert.rejects(locationOf(stack()), /this target has no etcd cluster/);
     });
 });
 

@@ -7,11 +7,10 @@ import * as os from "os";
 import * as path from "path";
 
 import { createProgram } from "../../../tools/cli/program";
-import { pulumiWithSettings } from "../../../tools/cli/settings-of-stack";
 import { adoptPending } from "../../../tools/cli/prepare";
 import { NO_KUBECTL } from "../../../cli/cluster/kubectl";
 import type { Stack } from "../../../tools/cli/stack";
-import { kubeconfigFor } from "../../../tools/cli/stack-context";
+import { kubeconfigFor } from "../../../tools/cli/kubeconfig";
 import { confirmation, INSIDE, targetOf } from "../../../tools/cli/target";
 import { loadKubeConfig, parseSettings } from "../../../tools/dev-cluster/providers/kubernetes/config";
 import { CHECKOUT } from "../../../tools/support/paths";
@@ -122,51 +121,6 @@ describe("a user's own cluster", () => {
         } finally {
             process.stdin.isTTY = isTTY;
         }
-    });
-});
-
-describe("pulumi in the shell of a target", () => {
-    it("uses the settings of the stack that the command names, not of the shell's initial stack", () => {
-        const program = path.join(directory, "it's pulumi");
-        fs.writeFileSync(
-            program,
-            '#!/bin/sh\n[ "$*" = "stack --show-name" ] && echo dev || echo "$PULUMI_OPTION_CONFIG_FILE"\n',
-        );
-        fs.chmodSync(program, 0o755);
-        const bin = pulumiWithSettings(directory, program);
-        const file = (line: string, env: NodeJS.ProcessEnv = {}, cwd = CHECKOUT) =>
-            path.basename(
-                execFileSync(path.join(bin, "pulumi"), line.split(" "), {
-                    cwd,
-                    env: { PATH: process.env.PATH, ...env },
-                    encoding: "utf8",
-                }).trim(),
-            );
-        const cases: [line: string, stack: string][] = [
-            ["config set replicas 5", "dev"],
-            ["config -s other", "other"],
-            ["-s other config set replicas 5", "other"],
-            ["config set replicas 5 --stack other", "other"],
-            ["up --stack=organization/etcd/other --yes", "other"],
-            ["up -sother", "other"],
-            ["up -s=other", "other"],
-            ["config set -- -s other", "dev"],
-            ["stack init other", "other"],
-            ["stack rm other --yes", "other"],
-            ["stack init -s other", "other"],
-            ["stack output endpoint", "dev"],
-        ];
-        for (const [line, stack] of cases) {
-            assert.equal(file(line), `Pulumi.${stack}.yaml`, line);
-        }
-        assert.equal(file("up", { PULUMI_STACK: "other" }), "Pulumi.other.yaml");
-        assert.equal(file("up", {}, path.join(CHECKOUT, "docs")), "Pulumi.dev.yaml");
-        assert.equal(file("up -C ../..", {}, path.join(CHECKOUT, "examples/yaml")), "Pulumi.dev.yaml");
-
-        // Another project keeps its own settings.
-        assert.equal(file("up", {}, path.join(CHECKOUT, "examples/yaml")), "");
-        assert.equal(file("up --cwd examples/yaml"), "");
-        assert.equal(file("up --cwd=examples/yaml"), "");
     });
 });
 

@@ -9,17 +9,14 @@ import type {
     BatchV1Api,
     CoreV1Api,
     CoreV1Event,
-    KubeConfig,
     KubernetesObjectApi,
     V1Job,
     V1Pod,
     V1Status,
 } from "@kubernetes/client-node";
-import * as fs from "fs";
-import * as path from "path";
 
 import { selectorOf } from "../../names";
-import { isInline } from "../../util/kubeconfig";
+import { readKubeconfig } from "../../util/kubernetes-target";
 import { loadClientLibrary } from "./client-library";
 import type { ProviderSettings } from "./provider-settings";
 import { proxyFor } from "./proxy";
@@ -52,16 +49,12 @@ export async function apiServerOf(settings: ProviderSettings, timeoutMs = TIMEOU
     const { AppsV1Api, AuthorizationV1Api, BatchV1Api, CoreV1Api, KubeConfig, KubernetesObjectApi } =
         await loadClientLibrary();
     const config = new KubeConfig();
-    if (!kubeconfig) {
+    // The library's own merge prefers the last file, and refuses repeated names.
+    const merged = readKubeconfig(settings);
+    if (merged) {
+        config.loadFromString(JSON.stringify(merged));
+    } else if (!kubeconfig) {
         config.loadFromDefault();
-    } else if (isInline(kubeconfig)) {
-        config.loadFromString(kubeconfig);
-    } else {
-        for (const file of kubeconfig.split(path.delimiter).filter((each) => fs.existsSync(each))) {
-            const more = new KubeConfig();
-            more.loadFromFile(file);
-            append(config, more);
-        }
     }
     if (context !== undefined) {
         config.setCurrentContext(context);
@@ -83,14 +76,6 @@ export async function apiServerOf(settings: ProviderSettings, timeoutMs = TIMEOU
         namespace: config.getContextObject(config.currentContext)?.namespace,
         ...settings,
     };
-}
-
-/** As in kubectl and the provider, the first file wins. The library's own merge prefers the last, and refuses repeated names. */
-function append(config: KubeConfig, more: KubeConfig): void {
-    config.clusters.push(...more.clusters);
-    config.users.push(...more.users);
-    config.contexts.push(...more.contexts);
-    config.currentContext ||= more.currentContext;
 }
 
 /** The result, or undefined if the request fails or times out. */
