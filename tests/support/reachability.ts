@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { lookup } from "dns/promises";
 
 import type { EtcdView } from "./e2e/etcd";
-import { sleep } from "./shell/wait";
+import { repeatDuring } from "./shell/wait";
 
 /**
  * Runs `work`, and asserts that each new pod's name resolves to it when it is first seen Ready. Returns the number of
@@ -22,16 +22,8 @@ export async function readyMeansReachable(view: EtcdView, work: () => Promise<un
             }
         }
     };
-    let running = true;
-    const done = work().finally(() => (running = false));
-    const watch = async () => {
-        while (running) {
-            await look();
-            await sleep(500);
-        }
-        await look();
-    };
-    await Promise.all([done, watch()]);
+    await repeatDuring(work, 500, look);
+    await look();
     assert.deepEqual(stale, []);
     return seen.size - before;
 }

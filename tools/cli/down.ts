@@ -1,6 +1,4 @@
 /** `npm run down`: destroys the stack. The local cluster is removed entirely. A user's cluster keeps the PVCs. */
-import * as path from "path";
-
 import { deleteKindCluster, hasKindCluster } from "../dev-cluster/kind";
 import { localClusterStatus, stopLocalCluster } from "../dev-cluster/kubernetes";
 import { withLock } from "../support/lock";
@@ -33,7 +31,7 @@ async function destroy({ stack, target }: Session, choice: Choice): Promise<numb
  * `pulumi destroy` cannot run on a broken local cluster, so the cluster is removed with everything in it either way.
  */
 async function downLocal(choice: Choice, target: Target): Promise<number> {
-    return withLock(path.join(target.directory, "lock"), "the stack", async () => {
+    return withLock(target.directory, "the stack", async () => {
         if ((await localClusterStatus(LOCAL)) === "running") {
             const status = await destroy(await openSession(choice), choice);
             if (status !== 0) {
@@ -51,7 +49,7 @@ async function downLocal(choice: Choice, target: Target): Promise<number> {
 
 /** The stack has nothing outside the cluster, so it needs no `pulumi destroy`. */
 function downKind({ directory }: Target): Promise<number> {
-    return withLock(path.join(directory, "lock"), "the stack", async () => {
+    return withLock(directory, "the stack", async () => {
         const exists = hasKindCluster(directory);
         await deleteKindCluster(directory);
         removeProject(directory);

@@ -31,7 +31,7 @@ export async function explore(options: Options): Promise<number> {
     const directory = isCommit ? scriptsOf(scripts) : scripts;
     try {
         const prepared = await exploration(environmentOf({ ...options, scripts: directory }));
-        return await withLock(cacheDirectory("exploration", "lock"), "the exploration", () => runAlone(prepared));
+        return await withLock(cacheDirectory("exploration"), "the exploration", () => runAlone(prepared));
     } finally {
         if (isCommit) {
             fs.rmSync(directory!, { recursive: true });

@@ -2,23 +2,26 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { isAlive } from "../support/lock";
+import { isAlive } from "../support/process-identity";
 import { say } from "../support/progress";
 import { collect } from "../support/run";
+import { signal } from "../support/signal";
+import { waitFor } from "../support/wait";
 import { engineFile, STACK, type Stack } from "./stack";
 
 /** An engine that outlived its command, for example after kill -9, must stop before another one starts. */
 async function stopOldEngine(directory: string): Promise<void> {
     const file = engineFile(directory);
     const old = fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
-    const deadline = Date.now() + 60_000;
-    for (let asked = false; old && isAlive(old); asked = true) {
-        if (!asked || Date.now() > deadline) {
-            say("- the Pulumi engine of an earlier run is still working on this stack; stopping it");
-            process.kill(Number(old.split(" ")[0]), asked ? "SIGKILL" : "SIGINT");
-        }
-        await new Promise((resolve) => setTimeout(resolve, 500));
+    if (!old || !isAlive(old)) {
+        return;
     }
+    say("- the Pulumi engine of an earlier run is still working on this stack; stopping it");
+    const stop = (name: NodeJS.Signals) => {
+        signal(Number(old.split(" ")[0]), name);
+        return waitFor("the earlier Pulumi engine to exit", () => !isAlive(old), { limit: 60 });
+    };
+    await stop("SIGINT").catch(() => stop("SIGKILL"));
 }
 
 /** Creates the stack if needed, or cleans up after a killed run. The caller holds the target's lock. */

@@ -1,6 +1,4 @@
 /** Opens the stack that `npm run up` manages, together with its target and its Kubernetes cluster. */
-import * as path from "path";
-
 import { createKindCluster, openKindCluster } from "../dev-cluster/kind";
 import { localClusterStatus, startLocalCluster, type LocalCluster } from "../dev-cluster/kubernetes";
 import { CONTEXT } from "../dev-cluster/kubernetes/pki";
@@ -30,7 +28,7 @@ export async function withSession<T>(
     work: (session: Session) => Promise<T>,
 ): Promise<T> {
     const target = targetOf(choice);
-    return withLock(path.join(target.directory, "lock"), "the stack", async () => work(await open(target, start)));
+    return withLock(target.directory, "the stack", async () => work(await open(target, start)));
 }
 
 /** Opens a session without the lock, for commands that do not change the stack. */

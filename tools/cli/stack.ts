@@ -8,7 +8,7 @@ import * as path from "path";
 
 import { parse } from "yaml";
 
-import { identityOf } from "../support/lock";
+import { identityOf } from "../support/process-identity";
 import { must, show } from "../support/run";
 import { cacheDirectory, CHECKOUT } from "../support/paths";
 import { find, pathWith } from "../toolchain/packages";

@@ -8,9 +8,9 @@ import * as path from "path";
 
 import { step } from "../support/progress";
 import { collect, must, type RunOptions } from "../support/run";
+import { waitFor } from "../support/wait";
 import { resolveTools } from "../toolchain";
 import { findEngine } from "./container-engine";
-import { waitUntil } from "./kubernetes/wait";
 
 export interface KindCluster {
     context: string;
@@ -74,9 +74,7 @@ export async function openKindCluster(directory: string, startOver: string): Pro
     const node = `${name}-control-plane`;
     try {
         await must([engine, "start", node]);
-        await waitUntil("the API server", async () => (await collect(ready)).status === 0, {
-            limit: 180,
-        });
+        await waitFor("the API server", async () => (await collect(ready)).status === 0);
     } catch (error) {
         throw new Error(
             `the kind cluster ${name} does not run: ${(error as Error).message}\nTo start over with a new cluster: ${startOver}`,

@@ -2,8 +2,9 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { identityOf, isAlive, withLock } from "../support/lock";
+import { withLock } from "../support/lock";
 import { cacheDirectory } from "../support/paths";
+import { identityOf, isAlive } from "../support/process-identity";
 
 /** Each file here is a reserved name and identifies the process that holds it. */
 const directory = (): string => cacheDirectory("test-cluster-names");
@@ -13,7 +14,7 @@ const directory = (): string => cacheDirectory("test-cluster-names");
  * whose owner has died: the cluster of a killed run would otherwise keep using CPU and memory.
  */
 export function reserveName(base: string, remove: (name: string) => Promise<void>): Promise<string> {
-    return withLock(`${directory()}.lock`, "the choice of a cluster name", async () => {
+    return withLock(directory(), "the choice of a cluster name", async () => {
         fs.mkdirSync(directory(), { recursive: true });
         for (const name of fs.readdirSync(directory()).filter(isAbandoned)) {
             await remove(name);

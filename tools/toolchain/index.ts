@@ -30,7 +30,7 @@ export async function resolveTools(names: string[]): Promise<Record<string, stri
     }
     if (missing.size > 0) {
         say(`- installing into the cache (first run only): ${[...missing.keys()].join(", ")}`);
-        await withLock(cacheDirectory("tools", "lock"), "the tool cache", async () => {
+        await withLock(cacheDirectory("tools", "install"), "the tool cache", async () => {
             for (const [name, { mismatch }] of missing) {
                 Object.assign(tools, inCache(name) ?? (await install(name, mismatch)));
             }

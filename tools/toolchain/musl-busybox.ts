@@ -24,7 +24,7 @@ export async function muslBusybox(): Promise<string> {
         throw new Error(`one test needs a busybox that is linked against musl: put it on PATH as ${PROGRAM}.`);
     }
     const directory = cacheDirectory("tools", PROGRAM);
-    await withLock(`${directory}.lock`, PROGRAM, async () => {
+    await withLock(directory, PROGRAM, async () => {
         if (!fs.existsSync(directory)) {
             await systemTools(["musl-gcc", "make", "bzip2"]);
             await fill(directory, "building busybox with musl", build);

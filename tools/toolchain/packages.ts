@@ -98,7 +98,7 @@ async function unpackBusybox(): Promise<string> {
         throw new Error(`${problem}. Pods need a static busybox: put one first on PATH, under that name.`);
     }
     const directory = cacheDirectory("tools", "busybox-static");
-    await withLock(`${directory}.lock`, "busybox", async () => {
+    await withLock(directory, "busybox", async () => {
         if (!fs.existsSync(directory)) {
             await fill(directory, "unpacking the Debian package busybox-static into the cache", async (work) => {
                 await aptGet(["download", "busybox-static"], work);

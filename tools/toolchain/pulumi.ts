@@ -108,7 +108,7 @@ function sdkVersion(provider: string): string {
 /** Downloads a provider with `pulumi plugin install`. Returns false if that fails. */
 async function install(pulumi: string, provider: string, version: string, env: NodeJS.ProcessEnv): Promise<boolean> {
     const argv = [pulumi, "plugin", "install", "resource", provider, `v${version}`, "--non-interactive"];
-    return withLock(cacheDirectory("pulumi-home.lock"), "the provider download", async () => {
+    return withLock(cacheDirectory("pulumi-home"), "the provider download", async () => {
         // No timeout: a slow download is not a failed one.
         const fetching = () => collect(argv, { env });
         const { status, stderr } = await step(`fetching the official provider ${provider} ${version}`, fetching);

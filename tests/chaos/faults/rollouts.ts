@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 
 import { STAMP } from "../../../components/etcd-cluster/names";
 import { underBusyClient } from "../../support/e2e/busy-client";
-import { sleep } from "../../support/shell/wait";
+import { repeatDuring } from "../../support/shell/wait";
 import { clock } from "./history";
 import { isTimeout, type Failure } from "./tally";
 import type { World } from "./world";
@@ -31,7 +31,6 @@ export async function watched(world: World, work: () => Promise<unknown>): Promi
     const uids = new Map((await world.view.pods()).map(({ name, uid }) => [name, uid]));
     /** By ordinal: the pod instance that was last seen Ready, and when. */
     const lastReady = new Map<number, { instance: string; at: number }>();
-    let running = true;
     const look = async () => {
         const asked = clock();
         const pods = await world.view.pods();
@@ -50,15 +49,8 @@ export async function watched(world: World, work: () => Promise<unknown>): Promi
             lastReady.set(ordinal, { instance, at: asked });
         }
     };
-    const watch = (async () => {
-        while (running) {
-            await look();
-            await sleep(250);
-        }
-        await look();
-    })();
-    await underBusyClient(world.view, work).finally(() => (running = false));
-    await watch;
+    await repeatDuring(() => underBusyClient(world.view, work), 250, look);
+    await look();
     return seen;
 }
 

@@ -1,6 +1,6 @@
 // Simulates pod status. The pods name a scheduler that does not exist, so no kubelet starts them, and the tests set
 // their status through the status subresource. Each rollout stage therefore lasts as long as a test needs.
-import { setTimeout as sleep } from "node:timers/promises";
+import { repeatDuring, sleep, waitFor } from "../../support/shell/wait";
 import { kubectl } from "./namespace";
 
 export const NO_SCHEDULER = "none-for-plugin-tests";
@@ -37,32 +37,16 @@ export async function makeReady(count: number): Promise<void> {
 
 /** Marks the next Pending pod as terminated. */
 export async function endNext(exitCode: number, lastWords?: string): Promise<void> {
-    for (;;) {
-        const [pod] = await unready();
-        if (pod) {
-            await kubectl("patch", "pod", pod, "--subresource=status", "-p", ended(exitCode, lastWords));
-            return;
-        }
-        await sleep(200);
-    }
+    const pod = await waitFor("a Pending pod", async () => (await unready())[0]);
+    await kubectl("patch", "pod", pod, "--subresource=status", "-p", ended(exitCode, lastWords));
 }
 
 /** Marks every pod Ready as it appears, until `work` settles. */
 export async function whileReady<T>(work: Promise<T>): Promise<T> {
-    let working = true;
-    const keepReady = async (): Promise<void> => {
-        while (working) {
-            for (const pod of await unready()) {
-                await kubectl("patch", "pod", pod, "--subresource=status", "-p", READY).catch(() => undefined);
-            }
-            await sleep(200);
+    const markReady = async (): Promise<void> => {
+        for (const pod of await unready()) {
+            await kubectl("patch", "pod", pod, "--subresource=status", "-p", READY).catch(() => undefined);
         }
     };
-    const helper = keepReady();
-    try {
-        return await work;
-    } finally {
-        working = false;
-        await helper;
-    }
+    return repeatDuring(() => work, 200, markReady);
 }

@@ -1,6 +1,6 @@
 // A client that writes without a pause, so that a restarted member falls behind the raft log and needs a snapshot.
 import { login, put } from "../shell/client";
-import { sleep } from "../shell/wait";
+import { repeatDuring, sleep } from "../shell/wait";
 import type { EtcdView } from "./etcd";
 
 /**
@@ -8,19 +8,16 @@ import type { EtcdView } from "./etcd";
  * results.
  */
 export async function underBusyClient<T>(view: EtcdView, work: () => Promise<T>, intervalMs = 5): Promise<T> {
-    let running = true;
-    const writing = (async () => {
-        for (let token: string | undefined; running; await sleep(intervalMs)) {
-            try {
-                token ??= await login(view.endpoint, view.password);
-                await put(view.endpoint, "busy", "x", token);
-            } catch {
-                token = undefined;
-                await sleep(200);
-            }
+    let token: string | undefined;
+    return repeatDuring(work, intervalMs, async () => {
+        try {
+            token ??= await login(view.endpoint, view.password);
+            await put(view.endpoint, "busy", "x", token);
+        } catch {
+            token = undefined;
+            await sleep(200);
         }
-    })();
-    return work().finally(() => ((running = false), writing));
+    });
 }
 
 /** How many members have received a snapshot since they started. */

@@ -5,7 +5,7 @@ import * as crypto from "crypto";
 import { kubectl, kubectlWith } from "./kubectl";
 import { define, undefine } from "./definitions";
 import { TestCa } from "../shell/tls";
-import { sleep, waitFor } from "../shell/wait";
+import { repeatDuring, waitFor } from "../shell/wait";
 
 const TYPES = ["issuers", "certificates"].map((kind) => `${kind}.cert-manager.io`);
 const DEFINED = [...TYPES, "certificaterequests.cert-manager.io"];
@@ -78,16 +78,11 @@ export class SimulatedCertManager {
 
     /** Reconciles every Issuer and Certificate until `work` ends. */
     async during<T>(work: Promise<T>): Promise<T> {
-        let over = false;
-        const ended = work.finally(() => (over = true));
-        const playing = async () => {
-            while (!over) {
-                await this.answerAll();
-                await sleep(500);
-            }
-        };
-        const [result] = await Promise.all([ended, playing()]);
-        return result;
+        return repeatDuring(
+            () => work,
+            500,
+            () => this.answerAll(),
+        );
     }
 
     /** Reissues the certificate with a new key, as a renewal does. */

@@ -9,7 +9,7 @@ import type { KubernetesObject, V1Job, V1PodSpec } from "@kubernetes/client-node
 
 import { parseQuantity } from "../../../components/etcd-cluster/settings/values/quantity";
 import { TestCa } from "../shell/tls";
-import { sleep, waitFor } from "../shell/wait";
+import { repeatDuring, waitFor } from "../shell/wait";
 import { read } from "./api";
 import { kubectl, kubectlWith } from "./kubectl";
 
@@ -140,11 +140,5 @@ async function deleteFinishedJobs(namespace: string): Promise<void> {
 /** Runs `work` while the platform changes the namespace's workloads and deletes its finished Jobs. */
 export async function onInterferingPlatform(namespace: string, work: () => Promise<void>): Promise<void> {
     const stopWebhook = await startWebhook(namespace);
-    let running = true;
-    const cleaning = (async () => {
-        for (; running; await sleep(2000)) {
-            await deleteFinishedJobs(namespace);
-        }
-    })();
-    await work().finally(() => ((running = false), Promise.all([cleaning, stopWebhook()])));
+    await repeatDuring(work, 2000, () => deleteFinishedJobs(namespace)).finally(stopWebhook);
 }

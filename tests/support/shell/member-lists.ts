@@ -1,7 +1,7 @@
 // Records how the member list changes, and asserts that members join one at a time as learners.
 import assert from "node:assert/strict";
 
-import { sleep } from "./wait";
+import { repeatDuring } from "./wait";
 
 /** The fields of a member that show how it joins. An unstarted member has no name yet. */
 interface Joining {
@@ -12,18 +12,12 @@ interface Joining {
 /** The successive member lists that `look` returned while `work` ran. */
 export async function listsDuring<M>(look: () => Promise<M[]>, work: () => Promise<unknown>): Promise<M[][]> {
     const seen: M[][] = [];
-    let running = true;
-    const watching = (async () => {
-        while (running) {
-            const list = await look().catch(() => undefined);
-            if (list && JSON.stringify(list) !== JSON.stringify(seen.at(-1))) {
-                seen.push(list);
-            }
-            await sleep(50);
+    await repeatDuring(work, 50, async () => {
+        const list = await look().catch(() => undefined);
+        if (list && JSON.stringify(list) !== JSON.stringify(seen.at(-1))) {
+            seen.push(list);
         }
-    })();
-    await work().finally(() => (running = false));
-    await watching;
+    });
     return seen;
 }
 

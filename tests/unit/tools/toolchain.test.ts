@@ -2,15 +2,17 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "child_process";
 import * as crypto from "crypto";
+import { once } from "events";
 import * as fs from "fs";
 import * as http from "http";
 import type { AddressInfo } from "net";
 import * as os from "os";
 import * as path from "path";
+import { setTimeout as sleep } from "timers/promises";
 
 import { isSupportedVersion, versionOfImage } from "../../../components/etcd-cluster/settings/formats/versions";
 import { IMAGES, otherTag } from "../../../tools/dev-cluster/kubernetes/images";
-import { identityOf, withLock } from "../../../tools/support/lock";
+import { withLock } from "../../../tools/support/lock";
 import { hashOfSource } from "../../../tools/toolchain/checkout";
 import { download, isKnownUnreachable } from "../../../tools/toolchain/download";
 import { pulumiEnvironment } from "../../../tools/toolchain/pulumi";
@@ -203,7 +205,7 @@ describe("a lock", () => {
         const enter = () =>
             withLock(file, "the test", async () => {
                 assert.equal(++inside, 1);
-                await new Promise((resolve) => setTimeout(resolve, 20));
+                await sleep(20);
                 inside--;
             });
         await Promise.all([enter(), enter()]);
@@ -212,18 +214,22 @@ describe("a lock", () => {
 
     it("is taken over from a killed process", async () => {
         const file = path.join(directory, "lock");
-        const other = spawn("sleep", ["60"]);
-        fs.writeFileSync(file, identityOf(other.pid!));
+        const program = `require("./tools/support/lock").withLock(process.argv[1], "the test", () =>
+            new Promise(() => setInterval(() => console.log("locked"), 100)))`;
+        const other = spawn(process.execPath, ["--require", "tsx/cjs", "--eval", program, file]);
         let entered = false;
-        const waiting = withLock(file, "the test", async () => void (entered = true));
-        await new Promise((resolve) => setTimeout(resolve, 400));
-        assert.equal(entered, false, "entered while the owner was alive");
-        other.kill("SIGKILL");
-        await waiting;
-        if (process.platform === "linux") {
-            // The same PID with another start time is another process.
-            fs.writeFileSync(file, `${process.pid} 1`);
-            await withLock(file, "the test", async () => undefined);
+        let waiting: Promise<void>;
+        try {
+            await once(other.stdout, "data");
+            waiting = withLock(file, "the test", async () => void (entered = true));
+            await sleep(400);
+            assert.equal(entered, false, "entered while the owner was alive");
+        } finally {
+            other.kill("SIGKILL");
         }
+        await once(other, "exit");
+        // Saves the wait until the lock is stale.
+        fs.utimesSync(`${file}.locked`, 0, 0);
+        await waiting;
     });
 });

@@ -3,10 +3,10 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { collect } from "../../support/run";
+import { waitFor } from "../../support/wait";
 import { startDaemon, type Context } from "./daemons";
 import { NODE_ADDRESS, SERVICE_SUBNET } from "./network";
 import { kubeconfigOf } from "./pki";
-import { waitUntil } from "./wait";
 
 /** As on GKE, a pod with a system priority class needs a ResourceQuota for that class in its namespace. */
 const ADMISSION = {
@@ -65,7 +65,10 @@ export async function startControlPlane(context: Context): Promise<void> {
         "--allow-privileged",
     ]);
     linkKubectl(context);
-    await waitUntil("the API server", () => isUp(context), { logs: path.join(home, "log") });
+    await waitFor("the API server", () => isUp(context), {
+        limit: 600,
+        report: () => `The logs are in ${path.join(home, "log")}`,
+    });
     // These exit if the API server is not up yet.
     startDaemon(context, "kube-controller-manager", [
         `--kubeconfig=${kubeconfigOf(home, "controller-manager")}`,

@@ -3,10 +3,10 @@ import { spawn } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
+import { waitFor } from "../../support/wait";
 import { groupProcesses, joinGroups } from "./cgroups";
 import type { Node } from "./network";
 import type { Sandbox } from "./sandbox";
-import { waitUntil } from "./wait";
 
 export interface Context {
     home: string;
@@ -74,8 +74,8 @@ export async function restartDaemon(sandbox: Sandbox, name: string, node: Node, 
         throw new Error(`${id} is not running`);
     }
     process.kill(pid, signal);
-    await waitUntil(`${id} to exit`, async () => !fs.existsSync(`/proc/${pid}`), {
-        logs: path.join(sandbox.home, "log"),
+    await waitFor(`${id} to exit`, async () => !fs.existsSync(`/proc/${pid}`), {
+        report: () => `The logs are in ${path.join(sandbox.home, "log")}`,
         limit: 60,
     });
     launch(sandbox, id, command);

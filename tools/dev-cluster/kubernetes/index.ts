@@ -7,6 +7,7 @@ import * as path from "path";
 
 import { withLock } from "../../support/lock";
 import { collect, type Outcome } from "../../support/run";
+import { waitFor } from "../../support/wait";
 import { installAddons } from "./addons";
 import { startControlPlane } from "./control-plane";
 import { importImages } from "./images";
@@ -15,7 +16,6 @@ import { createNetwork, socketOf, startAgents, startRuntime, startServices } fro
 import { ensurePki } from "./pki";
 import { destroySandbox, ensureSandbox, findSandbox, unavailable, type Sandbox } from "./sandbox";
 import { daemonsOf, reviveDaemons, runningDaemons } from "./daemons";
-import { waitUntil } from "./wait";
 
 export interface LocalCluster {
     /** The administrator's kubeconfig. Its server is reachable only through `enter`. */
@@ -50,7 +50,7 @@ export async function startLocalCluster({
     dnsCache,
     progress = () => {},
 }: StartOptions): Promise<LocalCluster> {
-    return withLock(`${home}.lock`, "the local cluster", async () => {
+    return withLock(home, "the local cluster", async () => {
         if ((await localClusterStatus({ home })) === "running") {
             return describe(home, findSandbox(home)!);
         }
@@ -94,15 +94,18 @@ async function awaitNodes(home: string, sandbox: Sandbox, progress: (line: strin
         }
         return false;
     };
-    await waitUntil("all nodes to be Ready", areReady, { logs: path.join(home, "log") }).catch(async (error: Error) => {
+    await waitFor("all nodes to be Ready", areReady, {
+        limit: 600,
+        report: () => `The logs are in ${path.join(home, "log")}`,
+    }).catch(async (error: Error) => {
         const { stdout, stderr } = await readNodes(home, sandbox, "message");
-        throw new Error(`${error.message}. The nodes report: ${stdout}${stderr}`);
+        throw new Error(`${error.message}\nThe nodes report: ${stdout}${stderr}`);
     });
 }
 
 /** Stops the cluster and deletes its data. */
 export async function stopLocalCluster({ home }: ClusterLocation): Promise<void> {
-    await withLock(`${home}.lock`, "the local cluster", async () => {
+    await withLock(home, "the local cluster", async () => {
         await destroySandbox(home);
         fs.rmSync(home, { recursive: true, force: true });
     });

@@ -3,6 +3,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { must } from "../../support/run";
+import { waitFor } from "../../support/wait";
 import { nodeGroupOf } from "./cgroups";
 import { startDaemon, type Context } from "./daemons";
 import {
@@ -19,7 +20,6 @@ import { kubeconfigOf } from "./pki";
 import { PROVISIONER } from "./addons";
 import { startDns } from "./dns";
 import { IMAGES, PAUSE } from "./images";
-import { waitUntil } from "./wait";
 
 /** The runtime's state directory inside the sandbox. It contains the socket. */
 const runtimeOf = (node: Node) => `/run/containerd-${node.name}`;
@@ -65,7 +65,10 @@ export async function startRuntime(context: Context, node: Node): Promise<void> 
         node,
     );
     const socket = `/proc/${sandbox.pid}/root${socketOf(node)}`;
-    await waitUntil("containerd", async () => fs.existsSync(socket), { logs: path.join(home, "log") });
+    await waitFor("containerd", async () => fs.existsSync(socket), {
+        limit: 600,
+        report: () => `The logs are in ${path.join(home, "log")}`,
+    });
 }
 
 export function startAgents(context: Context, node: Node): void {

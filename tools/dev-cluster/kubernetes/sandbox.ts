@@ -7,6 +7,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { signal } from "../../support/signal";
+import { waitFor } from "../../support/wait";
 import {
     cgroupsUnavailable,
     groupDirectories,
@@ -16,7 +17,6 @@ import {
     removeGroups,
 } from "./cgroups";
 import { NODE_ADDRESS, NODE_PREFIX } from "./network";
-import { waitUntil } from "./wait";
 
 export interface Sandbox {
     /** The cluster's directory. */
@@ -106,8 +106,8 @@ export async function ensureSandbox(home: string, tools: Record<string, string>,
     const [program, ...args] = joinGroups(home, command);
     spawn(program!, args, { detached: true, stdio: ["ignore", log, log] }).unref();
     fs.closeSync(log);
-    await waitUntil("the cluster's namespaces", async () => findSandbox(home) !== undefined, {
-        logs: path.join(home, "log"),
+    await waitFor("the cluster's namespaces", async () => findSandbox(home) !== undefined, {
+        report: () => `The logs are in ${path.join(home, "log")}`,
         limit: 30,
     });
     return findSandbox(home)!;
@@ -121,7 +121,7 @@ export async function destroySandbox(home: string): Promise<void> {
         return groupDirectories(home).length === 0;
     };
     thawVolumes(home);
-    await waitUntil("all processes of the local cluster to exit", gone, { limit: 60 });
+    await waitFor("all processes of the local cluster to exit", gone, { limit: 60 });
     fs.rmSync(path.join(home, "sandbox-ready"), { force: true });
 }
 

@@ -60,7 +60,7 @@ export async function testMutations(options: Options): Promise<number> {
     if (reason) {
         throw new Error(reason);
     }
-    return withLock(cacheDirectory("mutations", "lock"), "the mutations", () => tryAll(chosen, options));
+    return withLock(cacheDirectory("mutations"), "the mutations", () => tryAll(chosen, options));
 }
 
 async function tryAll(chosen: Mutant[], options: Options): Promise<number> {

@@ -6,7 +6,7 @@ import { answerTo, endingTomorrow, servedTo, type Identity } from "../../../supp
 import { EtcdView } from "../../../support/e2e/etcd";
 import { etcdOf } from "../../../support/e2e/processes";
 import { changed } from "../../../support/e2e/stack";
-import { sleep, waitFor } from "../../../support/shell/wait";
+import { repeatDuring, waitFor } from "../../../support/shell/wait";
 import type { Case } from "../case";
 import { mountedOf, secretOf } from "../mounted";
 import { deletePod, podInstances, podOf } from "../pods";
@@ -43,21 +43,14 @@ const served = ({ view: { endpoint, endpoints } }: World) => [endpoint, ...endpo
 async function newcomers(world: World, work: () => Promise<unknown>): Promise<{ count: number; wrong: string[] }> {
     const ca = await caOf(world);
     const seen = { count: 0, wrong: [] as string[] };
-    let running = true;
-    const come = async () => {
-        while (running) {
-            for (const url of served(world)) {
-                await servedTo(ca, url).catch(({ code, message }: NodeJS.ErrnoException) =>
-                    seen.wrong.push(`${url}: ${message}${code ? `, ${code}` : ""}`),
-                );
-                seen.count++;
-            }
-            await sleep(50);
+    await repeatDuring(work, 50, async () => {
+        for (const url of served(world)) {
+            await servedTo(ca, url).catch(({ code, message }: NodeJS.ErrnoException) =>
+                seen.wrong.push(`${url}: ${message}${code ? `, ${code}` : ""}`),
+            );
+            seen.count++;
         }
-    };
-    const coming = come();
-    await work().finally(() => (running = false));
-    await coming;
+    });
     return seen;
 }
 

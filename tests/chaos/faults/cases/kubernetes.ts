@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 
 import { kubectl, kubectlWith } from "../../../support/e2e/kubectl";
 import { restartOn } from "../../../support/e2e/processes";
-import { sleep, waitFor } from "../../../support/shell/wait";
+import { repeatDuring, sleep, waitFor } from "../../../support/shell/wait";
 import type { Case } from "../case";
 import { deletePod, nameOf, podOf } from "../pods";
 import type { World } from "../world";
@@ -29,19 +29,14 @@ async function evict({ stack }: World, name: string): Promise<boolean> {
 
 /** Keeps trying to evict every Ready pod until `work` finishes. `work` can read the number of evictions so far. */
 export async function hammered(world: World, work: (allowed: () => number) => Promise<unknown>): Promise<void> {
-    let running = true;
     let allowed = 0;
-    const hammer = (async () => {
-        while (running) {
-            // Skip unready pods. They can always be evicted, so they would never become Ready.
-            for (const { name } of (await world.view.pods()).filter(({ ready }) => ready)) {
-                allowed += (await evict(world, name)) ? 1 : 0;
-            }
-            await sleep(100);
+    const evictReadyPods = async () => {
+        // Skip unready pods. They can always be evicted, so they would never become Ready.
+        for (const { name } of (await world.view.pods()).filter(({ ready }) => ready)) {
+            allowed += (await evict(world, name)) ? 1 : 0;
         }
-    })();
-    await work(() => allowed).finally(() => (running = false));
-    await hammer;
+    };
+    await repeatDuring(() => work(() => allowed), 100, evictReadyPods);
 }
 
 /** Restarts a daemon on a node, and waits until the kubelet renews the node's lease. */

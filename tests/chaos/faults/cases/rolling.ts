@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 
 import { daemons, etcdOf, frozen } from "../../../support/e2e/processes";
 import { login, readPrefix } from "../../../support/shell/client";
-import { sleep, waitFor } from "../../../support/shell/wait";
+import { repeatDuring, sleep, waitFor } from "../../../support/shell/wait";
 import type { Case } from "../case";
 import { loseDisk, nameOf, podOf } from "../pods";
 import { otherScripts, Revisions } from "../revisions";
@@ -61,13 +61,11 @@ export const ROLLING: Case[] = [
             assert.notEqual(lost, -1, "the rollout had already finished");
             await world.stack.kubectl("delete", "pod", nameOf(world, lost), "--grace-period=0", "--force");
             await revisions.runsItsOwn(lost);
-            let running = true;
-            const ended = rolling.finally(() => (running = false));
-            while (running) {
-                await revisions.look();
-                await sleep(200);
-            }
-            await ended;
+            await repeatDuring(
+                () => rolling,
+                200,
+                () => revisions.look(),
+            );
             await allUpdated(world);
             await world.kept();
             assert.equal(await secrets(world), kept, "the password or the signing key has changed");
