@@ -1,10 +1,10 @@
 // Random arguments near the limits of what Kubernetes accepts, in the spellings that people use. Every value has passed the
 // preview, so an API server must accept the manifests.
 import * as fc from "fast-check";
+import { zones } from "tzdata";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { normalized } from "../../../components/etcd-cluster/settings/validation/normalize";
-import { ZONES_BY_AREA } from "../../../components/etcd-cluster/settings/formats/time-zone-names";
 import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 
 const of = fc.constantFrom;
@@ -32,8 +32,9 @@ const schedule = fc.oneof(
     anyCase(of("@hourly", "@midnight", "@yearly", "@annually", "@reboot", "@every 1.5h", "@every 1h30m", "@every 1d")),
 );
 
-const zones = Object.entries(ZONES_BY_AREA).flatMap(([area, names]) => names.split(/\s+/).map((name) => area + name));
-const timeZone = anyCase(fc.oneof(of(...zones), of("PST", "IST", "SystemV/AST4", "US/Pacific-New", "UTC", "Local")));
+const timeZone = anyCase(
+    fc.oneof(of(...Object.keys(zones)), of("PST", "IST", "SystemV/AST4", "US/Pacific-New", "UTC", "Local")),
+);
 
 const quantity = joined(
     "",
