@@ -1,10 +1,15 @@
+import type { BackupResults } from "../../components/etcd-cluster/for-cli";
+import { findObject, type Objects } from "../cluster/view";
 import { formatAge, printable, formatSize } from "../terminal/output";
 
-/** The results that backup pods record in a ConfigMap: see components/etcd-cluster/scripts/backup/lib/results.sh. */
-export type Results = Record<string, string>;
+/** Undefined if backups are not enabled. */
+export function findBackupResults(view: Objects): BackupResults | undefined {
+    const results = findObject(view, "ConfigMap", view.cluster.names.backup);
+    return results && (results.data ?? {});
+}
 
 /** Describes the last backups in one or two lines. `results` is undefined if backups are not enabled. `now` is in milliseconds. */
-export function describeResults(results: Results | undefined, now = Date.now()): string {
+export function describeResults(results: BackupResults | undefined, now = Date.now()): string {
     if (!results) {
         return "backups: not enabled. See docs/backups.md, 'Enable backups'.";
     }
@@ -25,7 +30,7 @@ export function describeResults(results: Results | undefined, now = Date.now()):
 export const NOT_SCHEDULED =
     "not scheduled: the CronJob is created only after the rollout and the check of the store have succeeded. Run pulumi up to see why";
 
-export const lastBackupFailure = (results: Results): string | undefined =>
+export const lastBackupFailure = (results: BackupResults): string | undefined =>
     results.failed && Number(results["failed-time"]) > Number(results["proven-time"] ?? 0)
         ? printable(results.failed)
         : undefined;

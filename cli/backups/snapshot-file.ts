@@ -2,35 +2,29 @@
 import { createHash } from "crypto";
 import * as fs from "fs";
 
+import { scriptOf, UPLOADED, RESERVE_BYTES, type UploadName } from "../../components/etcd-cluster/for-cli";
 import { execArguments, type Cluster } from "../cluster/cluster";
 import { extractError, waitForExit, succeeding } from "../cluster/kubectl";
-import { DATA_ROOT, RESERVE_BYTES } from "../cluster/pod-report";
 import type { Member } from "../cluster/view";
 import { Refusal, UsageError } from "../terminal/errors";
 import { log, formatSize } from "../terminal/output";
 
-/** An uploaded file's name on the volume. It is fixed, so that no upload can replace one of the member's own files. */
-export const UPLOADED = "snapshot.db";
 const HASH_BYTES = 32;
 const PROGRESS_MS = 10_000;
-
-/** The shell keeps the output open: containerd 1.6 cuts the input of a process that closes it. */
-const RECEIVE = `cd ${DATA_ROOT} && dd of=${UPLOADED}.part bs=1M conv=fsync; exit`;
-const ACCEPT = `cd ${DATA_ROOT} && [ "$(sha256sum <${UPLOADED}.part | cut -c 1-64)" = "$1" ] && mv ${UPLOADED}.part "$2" && exit
-rm -f ${UPLOADED}.part; echo 'the copy has another SHA-256; run the command again' >&2; exit 1`;
 
 export interface Snapshot {
     size: number;
     sha256: string;
 }
 
+/** Returns the file's path in the pod. */
 export async function upload(
     cluster: Cluster,
     { name, report }: Member,
     file: string,
     { size, sha256 }: Snapshot,
-    nameOnVolume = UPLOADED,
-): Promise<void> {
+    nameOnVolume: UploadName = UPLOADED,
+): Promise<string> {
     if (!report) {
         throw new Refusal(`the pod ${name} does not run. Choose another member.`);
     }
@@ -43,11 +37,12 @@ export async function upload(
     const descriptor = fs.openSync(file, "r");
     await transfer(
         cluster,
-        execArguments(name, ["-c", RECEIVE], ["--stdin"]),
+        execArguments(name, scriptOf(["upload", "receive"]), ["--stdin"]),
         [descriptor, "ignore"],
         () => "still uploading",
     ).finally(() => fs.closeSync(descriptor));
-    await succeeding(cluster.shell(name, ACCEPT, [sha256, nameOnVolume], { seconds: 1800 }), `upload ${file}`);
+    const accepted = cluster.call(name, ["upload", "accept", nameOnVolume, sha256], { seconds: 1800 });
+    return (await succeeding(accepted, `upload ${file}`)).trim();
 }
 
 export async function transfer(

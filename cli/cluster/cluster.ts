@@ -1,7 +1,15 @@
 /** Reads and changes the objects of the cluster that a command works on. */
 import type { KubernetesObject, V1Pod } from "@kubernetes/client-node";
 
-import { CONTAINER, namesOf, type Names } from "../../components/etcd-cluster/for-cli";
+import {
+    ETCDCTL,
+    scriptOf,
+    SHELL,
+    CONTAINER,
+    namesOf,
+    type Call,
+    type Names,
+} from "../../components/etcd-cluster/for-cli";
 import { quoted } from "../terminal/output";
 import { guarded, succeeding, type Kubectl, type Outcome, type RunOptions } from "./kubectl";
 
@@ -87,6 +95,11 @@ export class Cluster {
         return ["kubectl", ...flags.map(quoted), words].join(" ");
     }
 
+    /** A command line with which the user runs an entry point. */
+    callCommand(pod: string, call: Call): string {
+        return this.kubectlCommand(`exec ${pod} -c ${CONTAINER} -- ${SHELL} ${scriptOf(call).join(" ")}`);
+    }
+
     async get<T>(kind: string, name: string, ...flags: string[]): Promise<T | undefined> {
         const call = this.kubectl.run(["get", kind, name, "--ignore-not-found", "--output=json", ...flags]);
         const text = await succeeding(call, `read ${kind} ${name}`);
@@ -133,9 +146,10 @@ export class Cluster {
         return this.connection.path && outcome.stderr.includes("(NotFound)") ? send(this.connection.path) : outcome;
     }
 
-    shell(pod: string, script: string, args: string[] = [], options?: RunOptions): Promise<Outcome> {
+    /** Runs an entry point in a member's pod. */
+    call(pod: string, call: Call, options?: RunOptions): Promise<Outcome> {
         const flags = options?.input === undefined ? [] : ["--stdin"];
-        return this.kubectl.run(execArguments(pod, ["-c", script, "sh", ...args], flags), options);
+        return this.kubectl.run(execArguments(pod, scriptOf(call), flags), options);
     }
 
     /** Runs etcdctl as root against the pod's own member. Throws if it fails. */
@@ -145,10 +159,8 @@ export class Cluster {
     }
 }
 
-export const ETCDCTL = "/scripts/etcdctl.sh";
-
 export function execArguments(pod: string, args: string[], flags: string[] = []): string[] {
-    return ["exec", ...flags, pod, `--container=${CONTAINER}`, "--", "/toolbox/sh", ...args];
+    return ["exec", ...flags, pod, `--container=${CONTAINER}`, "--", SHELL, ...args];
 }
 
 export function selectionFlags({ kubeconfig, context, cluster, namespace, name }: Selection): string[] {
@@ -166,7 +178,7 @@ export function selectionFlags({ kubeconfig, context, cluster, namespace, name }
  * The shell's arguments for a script that reads no input. The container runtime keeps a process running after kubectl has exited, so
  * a wrapper kills the script when kubectl's stdin closes. The caller must keep that stdin open.
  */
-export const endingWithInput = (args: string[]): string[] => ["-c", END_WITH_INPUT, "sh", "/toolbox/sh", ...args];
+export const endingWithInput = (args: string[]): string[] => ["-c", END_WITH_INPUT, "sh", SHELL, ...args];
 
 const END_WITH_INPUT = `exec 3<&0
 "$@" </dev/null 3<&- &

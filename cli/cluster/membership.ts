@@ -1,5 +1,5 @@
 /** etcd's member list and alarms. Reading them needs a quorum and the root password, so a member's pod does it. */
-import { ETCDCTL, type Cluster } from "./cluster";
+import type { Cluster } from "./cluster";
 import { extractError } from "./kubectl";
 
 export interface ListedMember {
@@ -26,8 +26,7 @@ export const isRollbackAlarm = ({ memberId }: Pick<Alarm, "memberId">): boolean 
 
 /** Returns the error text if the member does not answer. */
 export async function readMembership(cluster: Cluster, pod: string): Promise<Membership | string> {
-    const script = `sh ${ETCDCTL} member list && sh ${ETCDCTL} alarm list`;
-    const { status, stdout, stderr } = await cluster.shell(pod, script, [], { seconds: 30 });
+    const { status, stdout, stderr } = await cluster.call(pod, ["membership"], { seconds: 30 });
     return status === 0 ? parseMembership(stdout) : `${pod}: ${extractError(stderr)}`;
 }
 

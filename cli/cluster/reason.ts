@@ -2,54 +2,8 @@
 import * as fs from "fs";
 import * as path from "path";
 
+import { POD_CODES } from "../../components/etcd-cluster/for-cli";
 import { printable } from "../terminal/output";
-
-/** The codes that a member's scripts report. Jobs of other versions match their prefixes, so a code must never be renamed. */
-export const POD_CODES = [
-    "crash-corrupt",
-    "crash-disk",
-    "crash-flag",
-    "crash-inconsistent",
-    "crash-memory",
-    "crash-unknown",
-    "crash-version",
-    "held-generation",
-    "held-other-namespace",
-    "held-rolled-back",
-    "leaving",
-    "queued",
-    "refused-clone",
-    "refused-other-cluster",
-    "restoring",
-    "starting",
-    "unready-cannot-leave",
-    "unready-certificate",
-    "unready-disk",
-    "unready-generation",
-    "unready-no-leader",
-    "unready-password",
-    "unready-password-unusable",
-    "unready-scaled-down",
-    "unready-unknown-user",
-    "unready-v2-password",
-    "unready-v2-user",
-    "wait-all-empty",
-    "wait-api",
-    "wait-bootstrap",
-    "wait-bootstrap-stuck",
-    "wait-existing-cluster",
-    "wait-expansion",
-    "wait-name-conflict",
-    "wait-other",
-    "wait-quorum",
-    "wait-recovery",
-    "wait-recovery-blocked",
-    "wait-recovery-without-data",
-    "wait-version",
-    "wait-voters",
-    "wait-volume-full",
-    "wait-volume-unusable",
-] as const;
 
 /** A code from a member's scripts, or one for a cause that only Kubernetes reports. */
 export type Code =

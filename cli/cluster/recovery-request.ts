@@ -1,33 +1,14 @@
-/**
- * The ConfigMap through which this command requests a recovery. Members only read it, and Pulumi does not know it.
- *
- * A request counts only while Pulumi's request ConfigMap keeps the resourceVersion in `valid-for`. Versions never return, so a
- * request that Pulumi has superseded never counts again. In the other direction, `supersedes` permanently hides Pulumi's request.
- */
+/** Reads and writes the ConfigMap through which this command requests a recovery. */
 import { randomBytes } from "crypto";
 
 import type { V1ConfigMap, V1Job, V1OwnerReference, KubernetesObject } from "@kubernetes/client-node";
 
-import { labelsOf, RECOVER_FROM } from "../../components/etcd-cluster/for-cli";
+import { labelsOf, RECOVER_FROM, type CommandRequest } from "../../components/etcd-cluster/for-cli";
 import { printable } from "../terminal/output";
 import { inheritedAnnotations } from "./annotations";
 import { clusterTime, findObject, jobEndCondition, type View } from "./view";
 
-export interface Request {
-    /** "ORDINAL NONCE" or "ORDINAL NONCE FILE"; see scripts/lib/request.sh. */
-    request: string;
-    /** What the user asked for. The same command continues this request instead of creating another. */
-    purpose: string;
-    /** The backup to restore, and the confirmation if the restore is a rollback. */
-    backup?: string;
-    confirmation?: string;
-    /** The path of a snapshot file on the machine that ran the command. Only the doctor reads it. */
-    file?: string;
-    /** Set if `backup` names a point of the continuous backups. */
-    replays?: "yes";
-    /** The Unix time by which the recovery must have begun. The member or the restore Job checks it too. */
-    expires?: string;
-}
+export type Request = Omit<CommandRequest, "valid-for" | "supersedes">;
 
 const WITHDRAWN = "withdrawn";
 /** Enough for the veto period and the check of a large snapshot, or for the restore Job to start. */
@@ -36,6 +17,7 @@ const EXPIRY_SECONDS = 600;
 export const REQUEST = "etcd-cluster/request";
 
 const commandRequestMap = (view: View) => findObject(view, "ConfigMap", view.cluster.names.commandRequest);
+const storedRequest = (view: View) => commandRequestMap(view)?.data as CommandRequest | undefined;
 const pulumiRequestMap = (view: View) => findObject(view, "ConfigMap", view.cluster.names.recoveryRequest);
 
 export const newNonce = (): string => randomBytes(4).toString("hex");
@@ -46,10 +28,8 @@ export const isCompleted = ({ state }: View, { request }: Request): boolean => s
 
 /** This command's request, if the members see it. */
 export function findRequest(view: View): Request | undefined {
-    const data = commandRequestMap(view)?.data;
-    return data && data["valid-for"] === pulumiRequestMap(view)?.metadata?.resourceVersion
-        ? (data as unknown as Request)
-        : undefined;
+    const data = storedRequest(view);
+    return data && data["valid-for"] === pulumiRequestMap(view)?.metadata?.resourceVersion ? data : undefined;
 }
 
 export const hasBegun = ({ state }: View, { request }: Request): boolean => state?.["recovery-begun"] === request;
@@ -97,7 +77,7 @@ export async function createRequest(view: View, request: Request): Promise<void>
 }
 
 export async function withdraw(view: View, { request }: Request): Promise<void> {
-    const data = commandRequestMap(view)?.data;
+    const data = storedRequest(view);
     if (data?.request === request) {
         // A conflict means that another command has withdrawn or replaced the request.
         await write(view, { ...data, "valid-for": WITHDRAWN }).catch((error: Error) => {
@@ -108,7 +88,7 @@ export async function withdraw(view: View, { request }: Request): Promise<void> 
     }
 }
 
-async function write(view: View, data: Record<string, string>): Promise<void> {
+async function write(view: View, data: CommandRequest): Promise<void> {
     const { cluster } = view;
     const metadata = {
         name: cluster.names.commandRequest,
@@ -121,7 +101,7 @@ async function write(view: View, data: Record<string, string>): Promise<void> {
         resourceVersion: commandRequestMap(view)?.metadata?.resourceVersion,
         ownerReferences: ownedBy(pulumiRequestMap(view)!),
     };
-    await cluster.write<V1ConfigMap>({ apiVersion: "v1", kind: "ConfigMap", metadata, data });
+    await cluster.write<V1ConfigMap>({ apiVersion: "v1", kind: "ConfigMap", metadata, data: { ...data } });
 }
 
 /** Makes Kubernetes delete an object together with `owner`. */

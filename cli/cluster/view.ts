@@ -2,7 +2,15 @@
 import type * as k8s from "@kubernetes/client-node";
 
 import type { ArchiveStatus } from "../../archiver/contract";
-import { defragmentationLabelsOf, CONTAINER, ordinalsOf, PVC_TEMPLATE } from "../../components/etcd-cluster/for-cli";
+import {
+    defragmentationLabelsOf,
+    CONTAINER,
+    ordinalsOf,
+    PVC_TEMPLATE,
+    parseReport,
+    type ClusterState,
+    type PodReport,
+} from "../../components/etcd-cluster/for-cli";
 import { NoCluster, UsageError } from "../terminal/errors";
 import { printable } from "../terminal/output";
 import type { Cluster } from "./cluster";
@@ -11,7 +19,6 @@ import { extractError } from "./kubectl";
 import { readMembership, type Membership } from "./membership";
 import { askOldMembers, type OldMember } from "./old-members";
 import { readPendingChange, type PendingChange } from "./pending-change";
-import { parseReport, REPORT_SCRIPT, type PodReport } from "./pod-report";
 import { findObstacle, isReady } from "./pods";
 import { isFence, parseReason, type Code, type Reason } from "./reason";
 
@@ -38,7 +45,7 @@ export interface View {
     objects: k8s.KubernetesObject[];
     statefulSet?: k8s.V1StatefulSet;
     /** The data of the cluster-state ConfigMap. Absent if the ConfigMap was deleted. */
-    state?: Record<string, string>;
+    state?: ClusterState;
     /** One for each desired ordinal, and for each surplus pod. */
     members: Member[];
     membership?: Membership;
@@ -126,10 +133,11 @@ async function observe({ cluster, objects }: Objects, hurried: boolean): Promise
     const members = ordinalsOf()
         .map((ordinal) => buildMember(cluster, objects, ordinal))
         .filter(({ ordinal, pod }) => pod || ordinal < (statefulSet?.spec?.replicas ?? 0));
-    const state = findObject({ objects }, "ConfigMap", cluster.names.clusterState);
+    const stateMap = findObject({ objects }, "ConfigMap", cluster.names.clusterState);
+    const state = stateMap && ((stateMap.data ?? {}) as ClusterState);
     const answer = await askMembers(cluster, members, hurried);
     const membership = typeof answer === "string" ? { problem: answer } : { membership: answer };
-    const view: View = { cluster, objects, statefulSet, state: state && (state.data ?? {}), members, ...membership };
+    const view: View = { cluster, objects, statefulSet, state, members, ...membership };
     if (view.membership && joinedUrls(view).length > 0) {
         const { name } = members.find(({ report }) => report?.hasQuorum)!;
         view.oldMembers = await askOldMembers(cluster, name, view.membership.members);
@@ -162,12 +170,12 @@ async function askMembers(cluster: Cluster, members: Member[], hurried: boolean)
     let membership: Promise<Membership | string> | undefined;
     const ask = async (member: Member) => {
         const options = { seconds: REPORT_SECONDS, signal: stragglers.signal };
-        const { status, stdout, stderr } = await cluster.shell(member.name, REPORT_SCRIPT, [], options);
-        if (status !== 0) {
-            member.execError = printable(extractError(stderr));
+        const { status, stdout, stderr } = await cluster.call(member.name, ["report"], options);
+        const report = status === 0 ? parseReport(stdout) : undefined;
+        if (!report) {
+            member.execError = printable(extractError(stderr)) || "it gave no report that this command can read";
             return;
         }
-        const report = parseReport(stdout);
         const { code, text } = parseReason(report.status);
         if (code === "unready-disk") {
             member.execError = text;

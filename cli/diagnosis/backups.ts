@@ -2,7 +2,7 @@
 import type { CoreV1Event, V1CronJob, V1Job } from "@kubernetes/client-node";
 
 import { nextRunOf } from "../../components/etcd-cluster/for-cli";
-import { lastBackupFailure } from "../backups/results";
+import { findBackupResults, lastBackupFailure } from "../backups/results";
 import type { Cluster } from "../cluster/cluster";
 import { containerStatuses, createdAt } from "../cluster/pods";
 import { findObject, jobEndCondition, podsOfJob, type View } from "../cluster/view";
@@ -21,7 +21,7 @@ const FIRST_VERIFICATION_SECONDS = 1800;
 
 export function overdueFinding(view: View, warnings: CoreV1Event[], now: Date): Finding | undefined {
     const cronJob = findObject(view, "CronJob", view.cluster.names.backup);
-    const results = findObject(view, "ConfigMap", view.cluster.names.backup)?.data ?? {};
+    const results = findBackupResults(view) ?? {};
     const { schedule = "", timeZone = "Etc/UTC", suspend = false } = cronJob?.spec ?? {};
     const taken = 1000 * Number(results["proven-time"] ?? 0);
     const since = new Date((taken || +new Date(cronJob?.metadata?.creationTimestamp ?? now)) + SKEW_MS);

@@ -1,10 +1,9 @@
 /** The findings about the database: its alarms and its size. */
-import { FULL_SHARE } from "../../components/etcd-cluster/for-cli";
+import { FULL_SHARE, RESERVE_BYTES } from "../../components/etcd-cluster/for-cli";
 import { isHealthy, servingMembers } from "../cluster/evidence";
 import { wrongMembers } from "../cluster/hashes";
 import { liveBytes } from "../cluster/live-size";
 import { isRollbackAlarm } from "../cluster/membership";
-import { RESERVE_BYTES } from "../cluster/pod-report";
 import { findRequest } from "../cluster/recovery-request";
 import { hasAlarm, largestDbSize, quotaBytes, type View } from "../cluster/view";
 import { newSnapshotName } from "../support/local-file";

@@ -2,7 +2,7 @@
 import type { CoreV1Event } from "@kubernetes/client-node";
 
 import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
-import { lastBackupFailure, NOT_SCHEDULED } from "../backups/results";
+import { findBackupResults, lastBackupFailure, NOT_SCHEDULED } from "../backups/results";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, isHealthy, isUnseen } from "../cluster/evidence";
 import { findPodFailure, oldestFirst } from "../cluster/pods";
@@ -169,8 +169,8 @@ function staleLogins(view: View): Found {
 function jobs(view: View, warnings: CoreV1Event[]): Found[] {
     const { cluster } = view;
     const { names } = cluster;
-    const results = findObject(view, "ConfigMap", names.backup);
-    const backupFailure = results?.data && lastBackupFailure(results.data);
+    const results = findBackupResults(view);
+    const backupFailure = results && lastBackupFailure(results);
     const defragmented = new Date(findObject(view, "CronJob", names.defragmentation)?.status?.lastSuccessfulTime ?? 0);
     const defragmentation = warnings
         .filter(

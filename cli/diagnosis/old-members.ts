@@ -1,6 +1,5 @@
 /** The findings about the members of a cluster that this one has joined or copied. */
-import { RECOVER_FROM } from "../../components/etcd-cluster/for-cli";
-import { COPY_NAME } from "../cluster/old-members";
+import { RECOVER_FROM, COPY_NAME } from "../../components/etcd-cluster/for-cli";
 import { findObject, joinedUrls, type View } from "../cluster/view";
 import { printable } from "../terminal/output";
 import { SAFE, type Finding, type Found } from "./finding";

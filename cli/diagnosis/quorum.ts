@@ -1,8 +1,8 @@
 /** Explains a cluster without a quorum. */
 import { findArchiver } from "../backups/archiver";
-import { describeResults } from "../backups/results";
+import { findBackupResults, describeResults } from "../backups/results";
 import { parseReason } from "../cluster/reason";
-import { isFenced, findObject, type Member, type View } from "../cluster/view";
+import { isFenced, type Member, type View } from "../cluster/view";
 import type { Finding } from "./finding";
 
 /** The voters with data that are not fenced, newest first. */
@@ -53,7 +53,7 @@ export function explainQuorum(view: View): Finding {
 }
 
 function allVolumesLost(view: View): Finding {
-    const results = findObject(view, "ConfigMap", view.cluster.names.backup);
+    const results = findBackupResults(view);
     const found = { id: "all-volumes-lost", problem: "No member has usable data." };
     if (findArchiver(view)) {
         return {
@@ -66,7 +66,7 @@ function allVolumesLost(view: View): Finding {
     return results
         ? {
               ...found,
-              data: `The writes since the newest backup are lost; ${describeResults(results.data ?? {}).split("\n")[0]}.`,
+              data: `The writes since the newest backup are lost; ${describeResults(results).split("\n")[0]}.`,
               next: view.cluster.command("restore backup:latest"),
               manual: "docs/disaster-recovery.md, 'Restore a backup'",
           }

@@ -1,14 +1,10 @@
 /** The advice when etcd rejects the root password in the Secret. */
-import { DATA_ROOT } from "../cluster/pod-report";
 import { joinedUrls, type View } from "../cluster/view";
 import { SAFE, type Advice } from "./finding";
 import { keptPassword } from "./kept-volumes";
 
 const MANUAL = "docs/troubleshooting.md, 'Wrong root password'";
 const WITH_KNOWN_PASSWORD = "pulumi config set --secret previousRootPassword && pulumi up";
-
-/** Restarts etcd, whose next start sets the password through Raft; see scripts/member/inherit.sh. */
-const RESET = `echo volume >${DATA_ROOT}/inherited && kill $(pidof etcd)`;
 
 export function wrongPassword(view: View): Advice {
     const reset = resetCommand(view);
@@ -34,6 +30,6 @@ function resetCommand(view: View): { effect: string; command: string } | undefin
     }
     return {
         effect: `restarts etcd in ${member.name}, and gives root the password in the Secret`,
-        command: view.cluster.kubectlCommand(`exec ${member.name} -c etcd -- /toolbox/sh -c '${RESET}'`),
+        command: view.cluster.callCommand(member.name, ["credentials", "reset-password"]),
     };
 }

@@ -1,5 +1,5 @@
 /** The finding about a StatefulSet without replicas. */
-import { ordinalsOf, REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
+import { parseRolloutSize, ordinalsOf, REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import { findPvc, podsOfJob, type View } from "../cluster/view";
 import { SAFE, type Found } from "./finding";
 
@@ -20,14 +20,14 @@ export function scaledToZero(view: View): Found {
 }
 
 /**
- * The size before the scale to 0. Only the last rollout's result records it; see `finish` in scripts/rollout/rollout.sh. The number
- * of PVCs does not, because a scale-down keeps them. But a PVC that is newer than that rollout shows a scale-up with kubectl.
+ * The size before the scale to 0. Only the last rollout's result records it. The number of PVCs does not, because a scale-down
+ * keeps them. But a PVC that is newer than that rollout shows a scale-up with kubectl.
  */
 function previousSize(view: View): number | undefined {
     const result = podsOfJob(view, view.cluster.names.rollout)
         .map(({ status }) => status?.containerStatuses?.find((each) => each.name === "rollout")?.state?.terminated)
         .find((ended) => ended?.exitCode === 0);
-    const size = /all (\d) members run revision/.exec(result?.message ?? "")?.[1];
+    const size = parseRolloutSize(result?.message ?? "");
     if (size === undefined) {
         return undefined;
     }
@@ -35,5 +35,5 @@ function previousSize(view: View): number | undefined {
         const claim = findPvc(view, ordinal);
         return new Date(claim?.metadata?.creationTimestamp ?? 0) > new Date(result!.finishedAt!);
     });
-    return Math.max(Number(size), ...added.map((ordinal) => ordinal + 1));
+    return Math.max(size, ...added.map((ordinal) => ordinal + 1));
 }

@@ -1,5 +1,6 @@
 /** Follows a request until the cluster serves again. The pods decide; this only watches, and deletes the volumes that the user named. */
 import { parseBackupName } from "../../archiver/contract";
+import { findBackupResults } from "../backups/results";
 import type { Cluster } from "../cluster/cluster";
 import { isHealthy, quorumSurvives } from "../cluster/evidence";
 import { disrupt } from "../cluster/lock";
@@ -90,7 +91,7 @@ export async function follow(cluster: Cluster, request: Request, plan: Plan, alr
 /** The command that restores the safety backup. Undefined if its Job is gone, or a later backup has replaced its record. */
 function undoCommand(view: View): string | undefined {
     const { cluster } = view;
-    const { proven = "", "proven-run": run } = findObject(view, "ConfigMap", cluster.names.backup)?.data ?? {};
+    const { proven = "", "proven-run": run } = findBackupResults(view) ?? {};
     const isSafetyBackup = run && run === findObject(view, "Job", cluster.names.safetyNow)?.metadata?.uid;
     const name = parseBackupName(proven.split("/").at(-1)!);
     return isSafetyBackup && name ? cluster.command(`restore backup:${name}`) : undefined;

@@ -1,6 +1,7 @@
 /** Creates the restore Job from the templates that the program publishes. The Job owns its permissions, so they end with it. */
 import type { KubernetesObject, V1Job } from "@kubernetes/client-node";
 
+import { parseLog } from "../../components/etcd-cluster/for-cli";
 import { inheritedAnnotations } from "../cluster/annotations";
 import type { Cluster } from "../cluster/cluster";
 import { copyPodTemplate } from "../cluster/job-template";
@@ -85,7 +86,7 @@ export async function deleteRestoreJob({ kubectl, names }: Cluster): Promise<voi
     await remove(`job/${name}`, `job/${safetyNow}`, `rolebinding/${name}`, `serviceaccount/${name}`);
 }
 
-/** What the restore Job has logged so far, without timestamps and without its guess at the outcome. */
+/** What the restore Job has logged so far. */
 export async function fetchRestoreProgress({ kubectl, names }: Cluster): Promise<string[]> {
     const { stdout } = await kubectl.run([
         "logs",
@@ -93,8 +94,5 @@ export async function fetchRestoreProgress({ kubectl, names }: Cluster): Promise
         "--container=place",
         "--pod-running-timeout=1s",
     ]);
-    return stdout
-        .split("\n")
-        .map((line) => printable(line.replace(/^\S+Z \S+: (waiting: *)?/, "")))
-        .filter((line) => !/^$|was completed or refused$/.test(line));
+    return parseLog(stdout).map(({ text }) => printable(text.replace(/^waiting: */, "")));
 }

@@ -1,5 +1,12 @@
 /** All that the command `etcd-cluster` uses of the component. Nothing here loads the Pulumi SDK, which takes seconds. */
 export * from "./contract/backup-listing";
+export type * from "./contract/backup-results";
+export type * from "./contract/cluster-state";
+export * from "./contract/entry-points";
+export * from "./contract/log-lines";
+export * from "./contract/pod-report";
+export * from "./contract/reason-codes";
+export type * from "./contract/requests";
 export * from "./contract/shared-constants";
 export * from "./contract/version";
 export * from "./names";

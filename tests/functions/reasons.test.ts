@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
-import { parseReport } from "../../cli/cluster/pod-report";
-import { parseReason, POD_CODES } from "../../cli/cluster/reason";
+import { parseReason } from "../../cli/cluster/reason";
 import { diagnose } from "../../cli/diagnosis/diagnose";
+import { parseReport, POD_CODES } from "../../components/etcd-cluster/for-cli";
 import { scriptNames, SCRIPTS } from "../../tools/support/scripts";
 import { Shell } from "../support/shell/functions";
 import { member, view } from "../support/unit/cli-view";
@@ -41,11 +41,11 @@ describe("reason codes", () => {
     });
 
     it("reach the command with their field", () => {
-        const shell = new Shell(["member/start"]);
+        const shell = new Shell(["member/start", "member/for-cli/report"]);
         const { out } = shell.run(
-            `log_reason 'unready-unknown-user user=a b' 'for people'; sed 's/^/status /' "$STATE_DIR/status"`,
+            "log_reason 'unready-unknown-user user=a b' 'for people'; timeout() { false; }; main",
         );
-        assert.deepEqual(parseReason(parseReport(out.join("\n")).status), {
+        assert.deepEqual(parseReason(parseReport(out.join("\n"))!.status), {
             code: "unready-unknown-user",
             text: "for people",
             fields: { user: "a b" },

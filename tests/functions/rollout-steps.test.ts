@@ -44,7 +44,10 @@ function runStep(code: string, clusterState: string[] | undefined = ["formed id"
 describe("a rollout step", () => {
     it("finishes when every member runs the newest revision", () => {
         const { out, statusText } = runStep("");
-        assert.deepEqual([out, statusText], [FINISHED, "all 3 members run revision new"]);
+        assert.deepEqual(
+            [out, statusText],
+            [FINISHED, "all 3 members run revision new\nreason-code: rolled-out replicas=3"],
+        );
         const waits = runStep("clients_reconcile() { CTL_ERROR=busy; return 1; }");
         assert.equal(waits.out, "again");
         assert.match(waits.statusText!, /^waiting: all members run revision new, but the client users .*: busy$/);

@@ -1,9 +1,10 @@
-// The state that the scripts keep: scripts/README.md must list all of it, and the stored names must never change.
+// The state that the scripts keep: the contract or scripts/README.md must list all of it, and the stored names must never change.
 import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
 import { scriptNames, SCRIPTS, SHIPPED } from "../../tools/support/scripts";
+import { keysOf } from "../support/contract-types";
 
 const scripts = scriptNames();
 const codeOf = (script: string) => fs.readFileSync(path.join(SCRIPTS, script), "utf8").replaceAll(/^\s*#.*$/gm, "");
@@ -76,30 +77,38 @@ const annotations = captures(codeOf("lib/cluster-state.sh"), /\b(etcd-cluster\/(
 const resultKeys = jsonKeys(linesWith(ALL_CODE, /\bresults_write "/));
 const volumeFiles = filesIn("DATA_ROOT", ALL_CODE);
 
+const STATE_KEYS = keysOf(["cluster-state", "ClusterState"]);
+
+describe("the contract's types", () => {
+    it("have the cluster-state keys that the scripts write, and the command's one", () => {
+        assertSameNames(STATE_KEYS, [...writtenKeys, "reclaimed"]);
+    });
+
+    it("have the request annotations that the scripts read, and the two that only rerun Jobs", () => {
+        const unread = ["etcd-cluster/cluster-state", "etcd-cluster/storage-migration"];
+        assertSameNames(keysOf(["requests", "PulumiRequest"]), [...annotations, ...unread]);
+    });
+
+    it("have the keys of the backup results", () => {
+        assertSameNames(keysOf(["backup-results", "BackupResults"]), resultKeys);
+    });
+
+    it("have the command's entry points", () => {
+        const files = scripts.filter((script) => script.startsWith("member/for-cli/"));
+        assertSameNames(
+            keysOf(["entry-points", "EntryPoints"]),
+            files.map((file) => path.basename(file, ".sh")),
+        );
+    });
+});
+
 describe("scripts/README.md", () => {
-    it("lists the cluster-state keys, each with the modules that write it", () => {
-        const writersOf = (key: string) =>
-            scripts.filter((script) => keysWrittenBy(script).includes(key)).map((each) => path.basename(each, ".sh"));
+    it("lists every derived key that the scripts read, and no other", () => {
+        const stored = [...STATE_KEYS, ...annotations.map((name) => path.basename(name))];
         assertSameNames(
-            table("Cluster-state ConfigMap").map(([key, , writers]) => `${key}: ${writers}`),
-            writtenKeys.map((key) => `${key}: ${writersOf(key).sort().join(", ")}`),
+            namesUnder("Derived keys"),
+            readKeys.filter((key) => !stored.includes(key)),
         );
-    });
-
-    it("lists the request annotations", () => {
-        assertSameNames(namesUnder("Request ConfigMap"), annotations);
-    });
-
-    it("lists every key that the scripts or Pulumi read, and no other", () => {
-        const requestKeys = namesUnder("Request ConfigMap").map((name) => path.basename(name));
-        assertSameNames(
-            [...namesUnder("Cluster-state ConfigMap"), ...namesUnder("Derived keys"), ...requestKeys],
-            [...readKeys, "old-members"],
-        );
-    });
-
-    it("lists the keys of the backup results", () => {
-        assertSameNames(namesUnder("Backup results ConfigMap"), resultKeys);
     });
 
     it("lists the files on the volume", () => {

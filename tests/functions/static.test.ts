@@ -133,7 +133,7 @@ describe("every script", () => {
 
     // Backup times and the expiry of certificates and requests are compared with other machines' clocks. A restore also derives its
     // first revision from the time, and a replacement reads the times of pods and records its own. Kept volumes show the time of
-    // their recovery.
+    // their recovery, and a report shows the node's time.
     const WALL_CLOCK = {
         "backup/": "date -u +%s",
         "lib/snapshot.sh": "date -u +%s",
@@ -141,6 +141,7 @@ describe("every script", () => {
         "replace/lost.sh": 'date -u -d "@$(($(date -u +%s)',
         "lib/kept.sh": 'date -u -d "@$time"',
         "lib/request.sh": "date -u +%s",
+        "member/for-cli/report.sh": "date -u +%s",
         "member/expiry.sh": "date -u +%Y%m%d%H%M%S",
     };
     rule("uses the wall clock only for logs, backups, restores and certificate expiry", files, (file) => {

@@ -99,8 +99,9 @@ for (const [answer, rcode] of Object.entries({ SERVFAIL: 2, "without data": 0 })
 
         it("the command reaches an old member outside the Kubernetes cluster", async () => {
             dns.publish("etcd-0.example.org", ADDRESS);
-            const shell: Cluster["shell"] = (_pod, code, words) => inPod(code, {}, words);
-            const cluster = { name: "db", namespace: "default", shell } as Cluster;
+            const call: Cluster["call"] = (_pod, [name, ...args]) =>
+                inPod(`sh "$SCRIPTS_DIR/member/for-cli/${name}.sh" "$@"`, {}, args);
+            const cluster = { name: "db", namespace: "default", call } as Cluster;
             const urls = [`http://etcd-0.example.org:${METRICS_PORT}`];
             const [member] = await askOldMembers(cluster, "db-0", [
                 { id: "a1", name: "old", peerUrls: urls, clientUrls: urls, isLearner: false },

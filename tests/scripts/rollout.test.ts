@@ -72,7 +72,7 @@ describe("the rollout", () => {
         }
         await cluster.waitFor("the rollout to be done", () => job.exit);
         assert.equal(job.exit?.code, 0, job.said);
-        assert.match(job.file("state/verdict"), /^all 3 members run revision new$/);
+        assert.match(job.file("state/verdict"), /^all 3 members run revision new\nreason-code: rolled-out replicas=3$/);
         assert.match(cluster.pod(2).said, /transferred leadership to/);
     });
 

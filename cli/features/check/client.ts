@@ -5,9 +5,10 @@ import {
     CONTAINER,
     PVC_TEMPLATE,
     withDefaultResources,
+    ETCDCTL,
     type PlainArgs,
 } from "../../../components/etcd-cluster/for-cli";
-import { ETCDCTL, type Cluster } from "../../cluster/cluster";
+import { execArguments, type Cluster } from "../../cluster/cluster";
 import { succeeding } from "../../cluster/kubectl";
 import type { View } from "../../cluster/view";
 
@@ -99,6 +100,6 @@ export class Client {
     }
 
     private run(script: string, action: string): Promise<string> {
-        return succeeding(this.cluster.shell(POD, script, [], { seconds: 300 }), action);
+        return succeeding(this.cluster.kubectl.run(execArguments(POD, ["-c", script]), { seconds: 300 }), action);
     }
 }

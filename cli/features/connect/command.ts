@@ -6,7 +6,7 @@ import * as path from "path";
 
 import { InvalidArgumentError, type Command } from "commander";
 
-import type { Cluster } from "../../cluster/cluster";
+import { execArguments, type Cluster } from "../../cluster/cluster";
 import { Forward } from "../../cluster/forward";
 import { waitForExit, succeeding } from "../../cluster/kubectl";
 import { readViewOfAnyVersion, memberVariable } from "../../cluster/view";
@@ -47,7 +47,10 @@ async function connect(
 ): Promise<number> {
     const view = await readViewOfAnyVersion(cluster, true);
     const { name } = bestMember(view);
-    const login = await succeeding(cluster.shell(name, READ_LOGIN), `read the login in ${name}`);
+    const login = await succeeding(
+        cluster.kubectl.run(execArguments(name, ["-c", READ_LOGIN])),
+        `read the login in ${name}`,
+    );
     const [scheme, password, ...ca] = login.split("\n");
     if (memberVariable(view, "ETCD_CLIENT_CERT_AUTH") === "true") {
         log("This cluster requires a client certificate: set ETCDCTL_CERT and ETCDCTL_KEY too.");

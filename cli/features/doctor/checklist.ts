@@ -1,6 +1,7 @@
 /** The items of the production checklist that can be seen from the cluster. */
 import { CLIENT_PORT } from "../../../components/etcd-cluster/for-cli";
 import { isContinuous, recordedClusterId } from "../../backups/archiver";
+import { findBackupResults } from "../../backups/results";
 import { inheritsLifetime } from "../../cluster/certificates";
 import { allContainers } from "../../cluster/pods";
 import { desiredReplicas, findObject, memberVariable, type View } from "../../cluster/view";
@@ -40,11 +41,11 @@ export async function readOpenItems(view: View): Promise<string[]> {
 
 function backupItems(view: View): string[] {
     const { cluster } = view;
-    const results = findObject(view, "ConfigMap", cluster.names.backup);
+    const results = findBackupResults(view);
     if (!results) {
         return ["Schedule backups: set backup."];
     }
-    const newestPath = results.data?.proven;
+    const newestPath = results.proven;
     const clusterId = recordedClusterId(view);
     const predatesRestore = newestPath && clusterId !== "none" && !newestPath.includes(`/${clusterId}/`);
     const isSuspended = findObject(view, "CronJob", cluster.names.backup)?.spec?.suspend;

@@ -1,7 +1,7 @@
 /** Notes on the clients that the members rejected recently. Such a client often sees only a timeout, and the cluster is healthy. */
 import type { V1Pod } from "@kubernetes/client-node";
 
-import { CONTAINER } from "../../../components/etcd-cluster/for-cli";
+import { parseLog, CONTAINER, type LogCode } from "../../../components/etcd-cluster/for-cli";
 import { isHealthy } from "../../cluster/evidence";
 import { extractError } from "../../cluster/kubectl";
 import { containerStatuses } from "../../cluster/pods";
@@ -111,10 +111,6 @@ function isFromOwnPod({ objects }: View, { address, time }: Rejection): boolean 
     });
 }
 
-/** The lines of scripts/member/reconcile/auth.sh for a Secret that was verified, and for a password that was changed. */
-export const ROOT_VERIFIED = "auth is on: anonymous reads are refused and root can log in";
-export const ROOT_CHANGED = "the root user has the new password from the Secret";
-
 /**
  * Until when a failed login of root may be our own, because the scripts try the new and the previous password during a change.
  * etcd logs no address that would tell them from an application.
@@ -123,13 +119,11 @@ function lastOwnLoginFailure(view: View, log: string): number {
     if (view.problem !== undefined || !view.members.every(isHealthy)) {
         return Infinity;
     }
-    const timesOf = (text: string) =>
-        [...log.matchAll(new RegExp(`(?:^|\n)([\\d:TZ-]+) [\\w-]+: ${text}`, "g"))].map(([, time]) =>
-            Date.parse(time!),
-        );
+    const lines = parseLog(log);
+    const timesOf = (code: LogCode) => lines.filter((line) => line.code === code).map(({ time }) => time);
     return Math.max(
         // The scripts log whole seconds.
-        ...timesOf(ROOT_VERIFIED).map((time) => time + 1000),
-        ...timesOf(ROOT_CHANGED).map((time) => time + SECRET_DELAY_MINUTES * MINUTE),
+        ...timesOf("root-verified").map((time) => time + 1000),
+        ...timesOf("root-changed").map((time) => time + SECRET_DELAY_MINUTES * MINUTE),
     );
 }

@@ -1,7 +1,8 @@
 /** `etcdctl -- ARGS`: runs etcdctl as root in a member's pod. */
 import type { Command } from "commander";
 
-import { endingWithInput, ETCDCTL, execArguments, type Cluster } from "../../cluster/cluster";
+import { ETCDCTL } from "../../../components/etcd-cluster/for-cli";
+import { endingWithInput, execArguments, type Cluster } from "../../cluster/cluster";
 import { waitForExit } from "../../cluster/kubectl";
 import { isUnasked, memberAt, readViewOfAnyVersion, type Member, type View } from "../../cluster/view";
 import { add, memberOption } from "../../command-line";

@@ -1,5 +1,5 @@
 /** The steps between two sources of certificates: the old one, prepare, switch, the new one. They work in either direction. */
-import { CONTAINER, type EtcdTls, type EtcdTlsStage } from "../../../components/etcd-cluster/for-cli";
+import type { EtcdTls, EtcdTlsStage } from "../../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../../cluster/cluster";
 import type { Procedure, Settings, Step } from "../../procedures/procedure";
 import { Refusal, UsageError } from "../../terminal/errors";
@@ -89,7 +89,7 @@ function begin(settings: Settings, old: Source, target: Source): Step {
 }
 
 function changeOver(left: Source, reached: Source, cluster: Cluster): Omit<Step, "settings"> {
-    const read = cluster.kubectlCommand(`exec ${cluster.name}-0 -c ${CONTAINER} -- /toolbox/cat /state/trusted.crt`);
+    const read = cluster.callCommand(`${cluster.name}-0`, ["credentials", "trusted-cas"]);
     if (reached.tls === "off") {
         return { effect: `Peers use HTTP, and the advertised URLs change to it. ${RESTARTS}` };
     }

@@ -1,12 +1,11 @@
 /** `reclaim`: frees space in a full database, and lets writes resume. */
 import type { Command } from "commander";
 
-import { FULL_SHARE } from "../../../components/etcd-cluster/for-cli";
+import { FULL_SHARE, RESERVE_BYTES } from "../../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../../cluster/cluster";
 import { servingMembers } from "../../cluster/evidence";
 import { recordLiveBytes } from "../../cluster/live-size";
 import { disrupt } from "../../cluster/lock";
-import { RESERVE_BYTES } from "../../cluster/pod-report";
 import { hasAlarm, memberNamed, quotaBytes, readView, type View } from "../../cluster/view";
 import { add, confirmed } from "../../command-line";
 import { tooManyKeys } from "../../diagnosis/database";

@@ -3,10 +3,10 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { formatStamp, parseBackupName } from "../../../archiver/contract";
-import type { ListedBackup } from "../../../components/etcd-cluster/for-cli";
+import { UPLOADED, type ListedBackup } from "../../../components/etcd-cluster/for-cli";
 import { previousClusterIds, recordedClusterId, describePoint, resolvePoint } from "../../backups/archiver";
 import { readListing } from "../../backups/listing";
-import { checkSnapshot, upload, UPLOADED } from "../../backups/snapshot-file";
+import { checkSnapshot, upload } from "../../backups/snapshot-file";
 import type { Cluster } from "../../cluster/cluster";
 import { disrupt } from "../../cluster/lock";
 import { createRequest, newNonce, type Request } from "../../cluster/recovery-request";

@@ -1,6 +1,5 @@
 /** Whether a restore fits on a member's volume. The pods check that again; see scripts/member/receive.sh. */
-import { parseQuantity, STORAGE_SIZE } from "../../../components/etcd-cluster/for-cli";
-import { DATA_ROOT, RESERVE_BYTES } from "../../cluster/pod-report";
+import { UPLOADED, parseQuantity, STORAGE_SIZE, RESERVE_BYTES } from "../../../components/etcd-cluster/for-cli";
 import type { Member, View } from "../../cluster/view";
 import { Refusal } from "../../terminal/errors";
 import { formatSize } from "../../terminal/output";
@@ -19,7 +18,7 @@ export function refuseUnlessFitting(view: View, { name, report, claim }: Member,
     const { freeBytes, spareBytes = 0, leftoverBytes = 0, uploadBytes = 0 } = report;
     const missing = needed - freeBytes - spareBytes - (isFile ? uploadBytes : leftoverBytes);
     if (missing > 0 && !isFile && missing <= uploadBytes) {
-        const deletion = view.cluster.kubectlCommand(`exec ${name} -c etcd -- /toolbox/rm ${DATA_ROOT}/snapshot.db`);
+        const deletion = view.cluster.callCommand(name, ["upload", "delete", UPLOADED]);
         throw new Refusal(
             `the snapshot file that was uploaded to ${name} takes the space for this restore. If you no longer need it: ${deletion}`,
         );

@@ -2,7 +2,7 @@
 import type { V1Secret } from "@kubernetes/client-node";
 
 import { PASSWORD_KEY } from "../../../components/etcd-cluster/for-cli";
-import { ETCDCTL, type Cluster } from "../../cluster/cluster";
+import type { Cluster } from "../../cluster/cluster";
 import { isHealthy } from "../../cluster/evidence";
 import { memberVariable, readView, type View } from "../../cluster/view";
 import { awaitView } from "../../cluster/wait";
@@ -12,12 +12,6 @@ import { carryOut, type Plan, type SafetyOptions } from "../../terminal/plan";
 import { planRestart } from "../restart/plan";
 import { restartInTurn } from "../restart/restart";
 import { newPassword, OLD_PASSWORD_IS_LOST } from "./root-password";
-
-/** Succeeds if the pod's Secret has the password on standard input, and etcd accepts it. */
-const HAS_PASSWORD = `. /scripts/lib/env.sh
-ETCDCTL_PASSWORD=$(cat) && [ "$ETCDCTL_PASSWORD" = "$(cat "$PASSWORD_FILE")" ] || exit 1
-export ETCDCTL_PASSWORD ETCDCTL_USER=root
-sh ${ETCDCTL} user get root`;
 
 export function findOwnSecret({ cluster, statefulSet }: View): string | undefined {
     const volume = statefulSet?.spec?.template.spec?.volumes?.find(({ name }) => name === "root-password");
@@ -105,7 +99,7 @@ async function readRotatableSecret(view: View, name: string, key: string): Promi
 }
 
 async function checkPassword({ cluster, members }: View, encoded: string): Promise<boolean> {
-    const check = (pod: string) => cluster.shell(pod, HAS_PASSWORD, [], { input: atob(encoded) });
+    const check = (pod: string) => cluster.call(pod, ["credentials", "has-password"], { input: atob(encoded) });
     const outcomes = await Promise.all(members.map(({ name }) => check(name)));
     return members.length > 0 && members.every(isHealthy) && outcomes.every(({ status }) => status === 0);
 }

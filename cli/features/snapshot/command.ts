@@ -3,9 +3,9 @@ import * as path from "path";
 
 import type { Command } from "commander";
 
-import { checkSnapshot, upload, UPLOADED } from "../../backups/snapshot-file";
+import { UPLOADED } from "../../../components/etcd-cluster/for-cli";
+import { checkSnapshot, upload } from "../../backups/snapshot-file";
 import type { Cluster } from "../../cluster/cluster";
-import { DATA_ROOT } from "../../cluster/pod-report";
 import { memberAt, readView } from "../../cluster/view";
 import { add, memberOption } from "../../command-line";
 import { EXIT } from "../../terminal/errors";
@@ -40,8 +40,7 @@ export function addSnapshot(program: Command): void {
 async function uploadSnapshot(cluster: Cluster, options: Options, file: string): Promise<number> {
     const snapshot = await checkSnapshot(file);
     const member = memberAt(await readView(cluster), options.member ?? 0);
-    await upload(cluster, member, file, snapshot);
-    const where = `${member.name}:${DATA_ROOT}/${UPLOADED}`;
+    const where = `${member.name}:${await upload(cluster, member, file, snapshot)}`;
     print(options, { file: where, ...snapshot }, `uploaded ${path.basename(file)} to ${where}`);
     log(`To restore it with Pulumi, set recoverFrom to ${member.ordinal} and recoverSnapshot to ${UPLOADED}.`);
     return EXIT.ok;

@@ -1,17 +1,19 @@
 /** `snapshot save`. It must work with pods of any contract version, so it sends its own scripts. */
 import * as fs from "fs";
 
+import { ETCDCTL, RESERVE_BYTES } from "../../../components/etcd-cluster/for-cli";
 import { checkSnapshot, transfer } from "../../backups/snapshot-file";
-import { ETCDCTL, execArguments, type Cluster } from "../../cluster/cluster";
+import { execArguments, type Cluster } from "../../cluster/cluster";
 import { mayBeServing } from "../../cluster/evidence";
 import { succeeding } from "../../cluster/kubectl";
-import { DATA_ROOT, RESERVE_BYTES } from "../../cluster/pod-report";
 import { isUnasked, readViewOfAnyVersion, memberAt, type Member, type View } from "../../cluster/view";
 import { refuseToReplace, type OverwriteOptions } from "../../support/local-file";
 import { EXIT, Refusal } from "../../terminal/errors";
 import { print, quoted, log, formatSize, type OutputOptions } from "../../terminal/output";
 
 type Options = OutputOptions & OverwriteOptions & { member?: number };
+
+const DATA_ROOT = "/var/run/etcd";
 
 /** Prints the free KiB, the database's size, and whether the volume comes from another namespace. */
 const INSPECT = `cd ${DATA_ROOT} && df -Pk . | awk 'NR == 2 { print $4 }'

@@ -3,15 +3,14 @@ import { setTimeout as sleep } from "timers/promises";
 
 import type { V1CronJob } from "@kubernetes/client-node";
 
-import { nextRunOf } from "../../../components/etcd-cluster/for-cli";
+import { nextRunOf, type BackupResults, type Metrics } from "../../../components/etcd-cluster/for-cli";
 import { describeArchive, readArchive } from "../../backups/archive-state";
-import { describeResults, NOT_SCHEDULED, type Results } from "../../backups/results";
+import { findBackupResults, describeResults, NOT_SCHEDULED } from "../../backups/results";
 import { findFirstExpiry } from "../../cluster/certificates";
 import type { Cluster } from "../../cluster/cluster";
 import { byQuorum, cannotSee, isHealthy } from "../../cluster/evidence";
 import { isRollbackAlarm } from "../../cluster/membership";
 import { readPendingChange } from "../../cluster/pending-change";
-import type { Metrics } from "../../cluster/pod-report";
 import { describeRequest, findPendingRequest } from "../../cluster/recovery-request";
 import { findReplacement, type Replacement } from "../../cluster/replacement";
 import {
@@ -51,7 +50,7 @@ export interface Status {
     /** The current or last automatic replacement, with `replaceLostMemberAfter`. */
     replacement?: Replacement;
     /** Absent if backups are not enabled. */
-    backups?: Results;
+    backups?: BackupResults;
     /** Absent without continuous backups. */
     archive?: ArchiveState;
     nextBackup?: Date;
@@ -105,7 +104,6 @@ async function readStatus(cluster: Cluster): Promise<Status> {
 export function buildStatus(view: View, now = new Date()): Status {
     const { names } = view.cluster;
     const { otherVersion } = view;
-    const results = findObject(view, "ConfigMap", names.backup);
     const ready = view.members.filter(({ isReady }) => isReady).length;
     const request = findPendingRequest(view);
     const expiry = findFirstExpiry(view, now);
@@ -124,7 +122,7 @@ export function buildStatus(view: View, now = new Date()): Status {
         certificate: expiry?.certificate,
         certificateEnds: expiry?.ends,
         replacement: findReplacement(view, +now),
-        backups: results && (results.data ?? {}),
+        backups: findBackupResults(view),
         archive: view.archive,
         nextBackup: nextRun(findObject(view, "CronJob", names.backup), now),
         backupsSuspended: findObject(view, "CronJob", names.backup)?.spec?.suspend ? true : undefined,

@@ -21,12 +21,12 @@ const POSITION = String.raw`(?:^|[;&|({!]|\b(?:then|do|else|if|while|until|timeo
 /** Comments and arithmetic, which contain no commands. */
 const NOT_CODE = [/(^|\s)#.*$/gm, /\$\(\([^()]*\)\)/g];
 
-/** The restore Job runs these scripts with `kubectl exec`, and so without shim.sh. */
-const WITHOUT_SHIM = ["member/writes.sh", "member/receive.sh"];
+/** The restore Job and the command run these scripts with `kubectl exec`, and so without shim.sh. */
+const WITHOUT_SHIM = /^member\/(writes\.sh|receive\.sh|for-cli\/)/;
 
 /** The code of each script that a member's container runs itself, by name, without comments and plain arithmetic. */
 export function codeOf(directory: string): Map<string, string> {
-    const names = scriptNames(directory).filter((name) => /^(lib|member)\//.test(name) && !WITHOUT_SHIM.includes(name));
+    const names = scriptNames(directory).filter((name) => /^(lib|member)\//.test(name) && !WITHOUT_SHIM.test(name));
     const code = (name: string) =>
         NOT_CODE.reduce(
             (text, aside) => text.replaceAll(aside, ""),

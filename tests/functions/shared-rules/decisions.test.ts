@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import type { Cluster } from "../../../cli/cluster/cluster";
 import { readPendingChange } from "../../../cli/cluster/pending-change";
 import { findPendingRequest } from "../../../cli/cluster/recovery-request";
+import type { ClusterState } from "../../../components/etcd-cluster/for-cli";
 import { STAMP } from "../../../components/etcd-cluster/names";
 import { GRACE_SECONDS } from "../../../components/etcd-cluster/settings/checks/pod-reserved-names";
 import { Shell } from "../../support/shell/functions";
@@ -12,7 +13,7 @@ import { member, supported } from "../../support/unit/cli-view";
 describe("the scripts and the TypeScript agree on", () => {
     it("whether a request of the command is pending", () => {
         // The time is 1000.
-        const REQUESTS: [state: Record<string, string>, expires: string, isPending: boolean][] = [
+        const REQUESTS: [state: ClusterState, expires: string, isPending: boolean][] = [
             [{}, "1000", true],
             [{}, "999", false],
             [{ "recovery-begun": "0 n" }, "999", true],

@@ -1,8 +1,8 @@
 // The command refuses a restore that does not fit before anything changes, and the member checks again. One table tests both.
 import assert from "node:assert/strict";
 
-import { DATA_ROOT, parseReport, REPORT_SCRIPT } from "../../../cli/cluster/pod-report";
 import { refuseUnlessFitting } from "../../../cli/features/restore/space";
+import { parseReport } from "../../../components/etcd-cluster/for-cli";
 import { Shell } from "../../support/shell/functions";
 import { member, view } from "../../support/unit/cli-view";
 
@@ -44,8 +44,8 @@ describe(`a restore of ${SIZE_MIB} MiB`, () => {
             return Number(onVolume("member/start", directories, free - SIZE_MIB, code)[0]) >= 0;
         };
         const fitsForCommand = (free: number): boolean => {
-            const code = `set +e; timeout() { false; }; ${REPORT_SCRIPT.replace(DATA_ROOT, '"$DATA_ROOT"')}`;
-            const target = member(0, parseReport(onVolume("lib/env", directories, free, code).join("\n")));
+            const record = onVolume("member/for-cli/report", directories, free, "timeout() { false; }; main");
+            const target = member(0, parseReport(record.join("\n")));
             try {
                 refuseUnlessFitting(view([target]), target, SIZE_MIB * 2 ** 20, source === "file");
                 return true;

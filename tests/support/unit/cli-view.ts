@@ -3,9 +3,9 @@ import type { V1ContainerStatus } from "@kubernetes/client-node";
 
 import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
-import type { PodReport } from "../../../cli/cluster/pod-report";
 import type { Member, View } from "../../../cli/cluster/view";
 import { CONTRACT, CONTRACT_VERSION } from "../../../components/etcd-cluster/contract/version";
+import type { PodReport } from "../../../components/etcd-cluster/for-cli";
 
 export const cluster = new Cluster("db", "infra", {} as Kubectl, { context: "my context" });
 

@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import type { Command } from "commander";
 import fc from "fast-check";
 
-import { POD_CODES } from "../../../cli/cluster/reason";
 import type { Member, View } from "../../../cli/cluster/view";
 import { advise } from "../../../cli/features/doctor/accepted-advice";
 import { planReplacement } from "../../../cli/features/member/plan";
@@ -14,6 +13,7 @@ import { planRestart } from "../../../cli/features/restart/plan";
 import { planRestore } from "../../../cli/features/restore/plan";
 import { createProgram } from "../../../cli/program";
 import { awaitsCleanup, resumable } from "../../../cli/recovery/plan";
+import { POD_CODES, type ClusterState } from "../../../components/etcd-cluster/for-cli";
 import { deleting, KINDS, LEADERLESS, member, silent, supported } from "../../support/unit/cli-view";
 
 const NOW = new Date();
@@ -348,7 +348,7 @@ describe("the doctor", () => {
 });
 
 describe("an interrupted restore", () => {
-    const interrupted = (state: Record<string, string>) => ({ ...withFaults(3, ["interruptedRestore"]), state });
+    const interrupted = (state: ClusterState) => ({ ...withFaults(3, ["interruptedRestore"]), state });
 
     it("is continued by the name of its point", () => {
         const reading = interrupted({ "recovery-begun": REQUEST.request });
@@ -469,10 +469,10 @@ describe("a StatefulSet that was scaled to 0", () => {
     }
 
     it("returns to the size of the last rollout, although a scale-down has kept the PVCs", () =>
-        assert.match(next("all 1 members run revision db-1a\n"), /scale statefulset db --replicas=1$/));
+        assert.match(next("text\nreason-code: rolled-out replicas=1\n"), /scale statefulset db --replicas=1$/));
 
     it("includes the members that kubectl has added since", () =>
-        assert.match(next("all 1 members run revision db-1a\n", [60, 5, 5]), /--replicas=3$/));
+        assert.match(next("text\nreason-code: rolled-out replicas=1\n", [60, 5, 5]), /--replicas=3$/));
 
     it("returns to the stack's size if no rollout has reported one", () =>
         assert.equal(next("the client users are up to date"), "pulumi up --refresh --target '**etcd:*:*Cluster**'"));

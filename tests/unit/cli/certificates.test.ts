@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 
 import { findFirstExpiry } from "../../../cli/cluster/certificates";
-import { parseReport } from "../../../cli/cluster/pod-report";
 import { findReplacement } from "../../../cli/cluster/replacement";
 import type { View } from "../../../cli/cluster/view";
 import { diagnose } from "../../../cli/diagnosis/diagnose";
+import { parseExpiries, type ClusterState } from "../../../components/etcd-cluster/for-cli";
 import { PUBLISHED_SETTINGS } from "../../../components/etcd-cluster/names";
-import { member, view } from "../../support/unit/cli-view";
 import { TestCa } from "../../support/shell/tls";
+import { member, view } from "../../support/unit/cli-view";
 
 const DAY = 86_400_000;
 
@@ -50,9 +50,9 @@ describe("the certificate that expires first", () => {
     it("is taken from the CA that signed the members' certificate, not from another in the bundle", async () => {
         const [own, other] = [await TestCa.make("own"), await TestCa.make("other")];
         const files = await own.sign({ commonName: "a", dnsNames: [], ipAddresses: [], hours: 48 });
-        const { certificateEnds, caEnds } = parseReport(`${files["tls.crt"]}\n${other.pem}\n${own.pem}`);
+        const { certificateEnds, caEnds } = parseExpiries(`${files["tls.crt"]}\n${other.pem}\n${own.pem}`);
         assert.equal(Math.round((+certificateEnds! - +caEnds!) / DAY), 1);
-        assert.equal(parseReport(`${files["tls.crt"]}\n${other.pem}`).caEnds, undefined);
+        assert.equal(parseExpiries(`${files["tls.crt"]}\n${other.pem}`).caEnds, undefined);
     });
 });
 
@@ -88,7 +88,7 @@ describe("a short-lived certificate from cert-manager", () => {
 });
 
 describe("an automatic replacement", () => {
-    const textOf = (state: Record<string, string>, objects = [{ kind: "CronJob", metadata: { name: "db-repair" } }]) =>
+    const textOf = (state: ClusterState, objects = [{ kind: "CronJob", metadata: { name: "db-repair" } }]) =>
         findReplacement({ ...view([], { state }), objects }, 700_000)?.text;
 
     it("is described by what its Job recorded last, while the CronJob exists", () => {

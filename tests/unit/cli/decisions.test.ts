@@ -83,7 +83,12 @@ describe("the doctor", () => {
 
     it("removes a report that blocks the bootstrap only if it is of a surplus ordinal without a PVC", () => {
         const waiting = member(0, { ...empty, status: "WAITING to bootstrap\nreason-code: wait-bootstrap" });
-        const state = { "member-0": "data x", "member-2": "empty n", "member-3": "data x", "member-4": "foreign y" };
+        const state = {
+            "member-0": "data x",
+            "member-2": "empty n",
+            "member-3": "data x",
+            "member-4": "foreign y",
+        } as const;
         const objects = [{ kind: "PersistentVolumeClaim", metadata: { name: "datadir-db-3" } }];
         assert.match(first(view([waiting], { state, objects })).next, /-p '\{"data":\{"member-4":null\}\}'$/);
         assert.match(first(view([waiting])).next, /describe pod db-0$/);

@@ -2,11 +2,10 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 
-import { COPY_NAME } from "../../../cli/cluster/old-members";
-import { doctor } from "../../../cli/features/doctor/command";
 import { findUnfinishedMigration } from "../../../cli/diagnosis/old-members";
+import { doctor } from "../../../cli/features/doctor/command";
 import type { OutputOptions } from "../../../cli/terminal/output";
-import { RECOVER_FROM } from "../../../components/etcd-cluster/for-cli";
+import { COPY_NAME, RECOVER_FROM } from "../../../components/etcd-cluster/for-cli";
 import { cluster, member, view } from "../../support/unit/cli-view";
 
 /** The doctor's output for a cluster that has restored this snapshot file. */

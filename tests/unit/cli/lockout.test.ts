@@ -2,12 +2,13 @@
 import assert from "node:assert/strict";
 
 import { diagnose } from "../../../cli/diagnosis/diagnose";
+import type { ClusterState } from "../../../components/etcd-cluster/for-cli";
 import { member, view } from "../../support/unit/cli-view";
 
 describe("the doctor, when etcd rejects the root password", () => {
-    const RESET = /exec db-1 -c etcd -- \S+ -c 'echo volume >\S+inherited && kill/;
+    const RESET = /exec db-1 -c etcd -- \S+ \S+credentials.sh reset-password/;
 
-    function advise(state: Record<string, string>, joinExisting?: string) {
+    function advise(state: ClusterState, joinExisting?: string) {
         const rejected = { ...member(1, { status: "NOT READY\nreason-code: unready-password" }), isReady: false };
         const seen = view([member(0), rejected], { state });
         if (joinExisting) {
@@ -31,7 +32,7 @@ describe("the doctor, when etcd rejects the root password", () => {
     });
 
     it("offers no reset that would change a joined cluster", () => {
-        assert.doesNotMatch(JSON.stringify(advise({}, "http://old:2379")), /inherited/);
+        assert.doesNotMatch(JSON.stringify(advise({}, "http://old:2379")), /reset-password/);
     });
 });
 

@@ -13,9 +13,15 @@ import { advise } from "../../../cli/features/doctor/accepted-advice";
 import { PASSWORD_ROTATION } from "../../../cli/features/rotate/root-password";
 import { follow } from "../../../cli/recovery/follow";
 import type { Result } from "../../../cli/terminal/plan";
+import { CONTRACT_VERSION } from "../../../components/etcd-cluster/for-cli";
 import { OWN_VERSION, member } from "../../support/unit/cli-view";
 
-const REPORT = 'time 1000\netcd_server_id{server_id="a0"} 1\netcd_server_has_leader 1\nquorum\ndata\n';
+const REPORT = `version ${CONTRACT_VERSION}
+time 1000
+metrics etcd_server_id{server_id="a0"} 1
+metrics etcd_server_has_leader 1
+hasQuorum yes
+hasData yes`;
 
 /** One healthy member, whose pod has the revision `old`. A revision without a template is forbidden. */
 function clusterWith(objects: object[], templates: Record<string, V1PodTemplateSpec> = {}, newest = "old"): Cluster {
@@ -36,7 +42,7 @@ function clusterWith(objects: object[], templates: Record<string, V1PodTemplateS
     async function run(args: string[]): Promise<Outcome> {
         const [verb, kind, name] = args;
         if (verb === "exec") {
-            return answer(args.join().includes("has_leader") ? REPORT : "a0, started, db-0, p, c, false\n");
+            return answer(args.join().includes("report.sh") ? REPORT : "a0, started, db-0, p, c, false\n");
         }
         if (kind === "controllerrevision") {
             const template = templates[name!];

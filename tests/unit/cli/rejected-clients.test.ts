@@ -6,7 +6,8 @@ import * as path from "path";
 import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl, Outcome } from "../../../cli/cluster/kubectl";
 import type { View } from "../../../cli/cluster/view";
-import { readRejectedClients, ROOT_CHANGED, ROOT_VERIFIED } from "../../../cli/features/doctor/rejected-clients";
+import { readRejectedClients } from "../../../cli/features/doctor/rejected-clients";
+import type { LogCode } from "../../../components/etcd-cluster/for-cli";
 import { LEADERLESS, member, silent, view } from "../../support/unit/cli-view";
 
 /** The time of the members' reports, in seconds. */
@@ -19,7 +20,8 @@ const handshake = (seconds: number, remote: string, error = "tls: first record d
     entry(seconds, "rejected connection on client endpoint", { "remote-addr": remote, error });
 const login = (seconds: number, user: string, error = "auth: authentication failed, invalid user ID or password") =>
     entry(seconds, "invalid authentication was requested", { user, error });
-const scriptLine = (seconds: number, text: string) => `${ago(seconds).replace(".000", "")} db-1: ${text}`;
+const scriptLine = (seconds: number, code: LogCode) =>
+    `${ago(seconds).replace(".000", "")} db-1: text (log-code: ${code})`;
 
 /** `logs` has the lines of each member, or kubectl's failure. */
 function notesOf(logs: (string[] | Outcome)[], more: Partial<View> = {}) {
@@ -83,18 +85,18 @@ describe("the doctor's notes on rejected clients", () => {
 
     it("blame root only if the scripts cannot have tried the password", async () => {
         const failed = login(100, "root");
-        assert.deepEqual(await clientsOf([scriptLine(102, ROOT_VERIFIED), failed]), ["root"]);
-        assert.deepEqual(await clientsOf([scriptLine(230, ROOT_CHANGED), failed]), ["root"]);
-        assert.deepEqual(await clientsOf([failed, scriptLine(100, ROOT_VERIFIED)]), []);
-        assert.deepEqual(await clientsOf([scriptLine(200, ROOT_CHANGED), failed, login(100, "a")]), ["a"]);
+        assert.deepEqual(await clientsOf([scriptLine(102, "root-verified"), failed]), ["root"]);
+        assert.deepEqual(await clientsOf([scriptLine(230, "root-changed"), failed]), ["root"]);
+        assert.deepEqual(await clientsOf([failed, scriptLine(100, "root-verified")]), []);
+        assert.deepEqual(await clientsOf([scriptLine(200, "root-changed"), failed, login(100, "a")]), ["a"]);
         assert.deepEqual(await clientsOf([failed], { problem: "authentication failed" }), []);
         assert.deepEqual(await clientsOf([failed], { members: [member(0, LEADERLESS)] }), []);
     });
 
     it("know the lines that the scripts log about root's password", () => {
         const file = path.join(__dirname, "../../../components/etcd-cluster/scripts/member/reconcile/auth.sh");
-        for (const text of [ROOT_VERIFIED, ROOT_CHANGED]) {
-            assert.ok(fs.readFileSync(file, "utf8").includes(`log '${text}`), text);
+        for (const code of ["root-verified", "root-changed"]) {
+            assert.ok(fs.readFileSync(file, "utf8").includes(` (log-code: ${code})'`), code);
         }
     });
 

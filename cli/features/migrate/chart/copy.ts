@@ -2,11 +2,10 @@
 import * as fs from "fs";
 import { setTimeout as sleep } from "timers/promises";
 
+import { COPY_NAME } from "../../../../components/etcd-cluster/for-cli";
 import { upload } from "../../../backups/snapshot-file";
 import type { Cluster } from "../../../cluster/cluster";
 import { succeeding } from "../../../cluster/kubectl";
-import { COPY_NAME } from "../../../cluster/old-members";
-import { DATA_ROOT } from "../../../cluster/pod-report";
 import { memberAt, readView, type View } from "../../../cluster/view";
 import { Refusal } from "../../../terminal/errors";
 import { printable, log, logOnce } from "../../../terminal/output";
@@ -18,13 +17,6 @@ import { downloadSnapshot } from "./tunnel";
 import { OutdatedCopy, verifyCopy } from "./verification";
 
 const POLL_MS = 3000;
-
-/** Succeeds if the volume is readable, and has neither the snapshot, which its pod restores by itself, nor restored data. */
-const HAS_NO_COPY = `cd ${DATA_ROOT} && ls >/dev/null && [ ! -e ${COPY_NAME} ] && [ ! -e restoring ] && [ ! -e default.etcd ]`;
-
-/** Prints why the restore would refuse the root password. Pods of version 0.4.0 lack that check, and restore without it. */
-const PASSWORD_PROBLEM = `. /scripts/lib/env.sh
-if [ -e /scripts/lib/password.sh ]; then . /scripts/lib/password.sh && password_problem; fi`;
 
 /** Runs the update and the copy. Returns the result of the verification, as lines for the user. */
 export async function copy(migration: Migration): Promise<string[]> {
@@ -49,7 +41,7 @@ export async function copy(migration: Migration): Promise<string[]> {
             throw new Error("pulumi up failed.");
         }
         await succeeding(
-            cluster.shell(`${cluster.name}-0`, `rm -f ${DATA_ROOT}/${COPY_NAME}`),
+            cluster.call(`${cluster.name}-0`, ["upload", "delete", COPY_NAME]),
             "delete the uploaded file",
         );
         return await verifyCopy(migration);
@@ -80,7 +72,10 @@ async function unfreezeIfSafe(migration: Migration, freezer: Freezer): Promise<s
         return `The old cluster's writes were not stopped.\n${retry}`;
     }
     const giveUp = `To return to the old cluster instead: ${back}`;
-    if (freezer === "earlier run" || (await cluster.shell(`${cluster.name}-0`, HAS_NO_COPY)).status !== 0) {
+    if (
+        freezer === "earlier run" ||
+        (await cluster.call(`${cluster.name}-0`, ["upload", "is-absent", COPY_NAME])).status !== 0
+    ) {
         return `THE OLD CLUSTER'S WRITES STAY STOPPED, because the new cluster may be taking writes.\n${retry}\n${giveUp}`;
     }
     try {
@@ -107,7 +102,7 @@ async function awaitPods({ cluster }: Migration, hasEnded: () => boolean): Promi
         const isLast = hasEnded();
         const view = await readView(cluster).catch(() => undefined);
         if (view?.statefulSet && view.members.every((member) => member.report) && (!isLast || view.state?.formed)) {
-            const { status, stdout } = await cluster.shell(`${cluster.name}-0`, PASSWORD_PROBLEM);
+            const { status, stdout } = await cluster.call(`${cluster.name}-0`, ["credentials", "password-problem"]);
             if (status === 0 && stdout === "") {
                 return view;
             }

@@ -1,6 +1,6 @@
 /** Removes the new members from a cluster that they have joined. It works through their pods, so the old cluster may be of any kind. */
-import { ETCDCTL, type Cluster } from "../../../cluster/cluster";
-import { extractError, succeeding } from "../../../cluster/kubectl";
+import type { Cluster } from "../../../cluster/cluster";
+import { succeeding } from "../../../cluster/kubectl";
 import { disrupt } from "../../../cluster/lock";
 import { parseMembership, type ListedMember } from "../../../cluster/membership";
 import { askOldMembers, isOwnMember, type OldMember } from "../../../cluster/old-members";
@@ -16,8 +16,19 @@ interface Joined {
     own: ListedMember[];
 }
 
-/** Prints the cluster's ID and revision, which needs a quorum, and then the member list. */
-const LIST = `sh ${ETCDCTL} --endpoints="$1" get --keys-only -w fields / && sh ${ETCDCTL} --endpoints="$1" member list`;
+/** The cluster's ID and revision, which need a quorum, and then its members. */
+async function askThrough(
+    cluster: Cluster,
+    pod: string,
+    url: string,
+): Promise<{ clusterId: string; revision: number; listed: ListedMember[] }> {
+    const header = await cluster.etcdctl(pod, ["get", "--keys-only", "-w", "fields", "/", `--endpoints=${url}`]);
+    return {
+        clusterId: BigInt(/"ClusterID" : (\d+)/.exec(header)?.[1] ?? 0).toString(16),
+        revision: Number(/"Revision" : (\d+)/.exec(header)?.[1]),
+        listed: parseMembership(await cluster.etcdctl(pod, ["member", "list", `--endpoints=${url}`])).members,
+    };
+}
 
 /** A pod that has never started etcd cannot have a vote. */
 function hasNeverJoined(member: Member): boolean {
@@ -31,15 +42,13 @@ export async function readJoined(view: View): Promise<Joined | undefined> {
     const pod = members.find(({ report }) => report)?.name;
     let cause = "no new pod answers";
     for (const url of pod === undefined ? [] : joinedUrls(view)) {
-        const { status, stdout, stderr } = await cluster.shell(pod!, LIST, [url]);
-        const clusterId = BigInt(/"ClusterID" : (\d+)/.exec(stdout)?.[1] ?? 0).toString(16);
-        if (status !== 0 || (state?.formed ?? clusterId) !== clusterId) {
-            cause = printable(`${url}: ${status === 0 ? "it is another cluster" : extractError(stderr)}`);
+        const answer = await askThrough(cluster, pod!, url).catch((error: Error) => error);
+        if (answer instanceof Error || (state?.formed ?? answer.clusterId) !== answer.clusterId) {
+            cause = printable(`${url}: ${answer instanceof Error ? answer.message : "it is another cluster"}`);
             continue;
         }
-        const listed = parseMembership(stdout).members;
+        const { listed, revision } = answer;
         // A chart that has lost its volumes starts empty, under the same cluster ID.
-        const revision = Number(/"Revision" : (\d+)/.exec(stdout)?.[1]);
         if (!members.every(({ report }) => (report?.metrics?.revision ?? 0) <= revision)) {
             cause = `${url} lacks writes that the new members have`;
             continue;

@@ -1,5 +1,5 @@
 /** `migrate from` for the user's own program: prints the next change, and makes none. */
-import { UPLOADED } from "../../../backups/snapshot-file";
+import { UPLOADED } from "../../../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../../../cluster/cluster";
 import { findCluster } from "../../../cluster/select";
 import type { ProcedureOptions } from "../../../procedures/procedure";

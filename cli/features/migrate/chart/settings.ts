@@ -4,8 +4,9 @@ import {
     flagProblem,
     millisecondsIn,
     TESTED_VERSIONS,
+    COPY_NAME,
 } from "../../../../components/etcd-cluster/for-cli";
-import { COPY_NAME, directUrl } from "../../../cluster/old-members";
+import { directUrl } from "../../../cluster/old-members";
 import { allContainers } from "../../../cluster/pods";
 import { minorVersion, type Method } from "./method";
 import type { OwnSettings } from "./own-settings";

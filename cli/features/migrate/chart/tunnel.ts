@@ -23,7 +23,6 @@ export interface Access {
 }
 
 const STALL_MS = 60_000;
-const READ_LOGIN = `. /scripts/lib/env.sh && echo "$LOCAL_CLIENT_PORT" && cat "$PASSWORD_FILE"`;
 
 /** Skips the certificate check: the API server has identified the pod, and its certificate need not name localhost. */
 const tlsOptions = ({ tls }: Access) => tls && { ...tls, rejectUnauthorized: false };
@@ -33,7 +32,8 @@ export async function readOwnAccess({ cluster, members }: View): Promise<Access>
     if (pod === undefined) {
         throw new Refusal("no new member confirms a quorum.", cluster.command("doctor"));
     }
-    const [port, password] = (await succeeding(cluster.shell(pod, READ_LOGIN), `read the login in ${pod}`)).split("\n");
+    const login = await succeeding(cluster.call(pod, ["credentials", "local-login"]), `read the login in ${pod}`);
+    const [port, password] = login.split("\n");
     return { cluster, pod, port: Number(port), password };
 }
 

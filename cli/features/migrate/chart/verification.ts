@@ -1,7 +1,7 @@
 /** Finds what has changed on a frozen source since its snapshot. Its alarm stops neither deletions nor changes to users. */
+import { COPY_NAME } from "../../../../components/etcd-cluster/for-cli";
 import type { Connection } from "../../../../etcd-client/connection";
 import type { KeyValue } from "../../../../etcd-client/messages";
-import { COPY_NAME } from "../../../cluster/old-members";
 import { readView } from "../../../cluster/view";
 import { Refusal } from "../../../terminal/errors";
 import {

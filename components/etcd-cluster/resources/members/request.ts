@@ -1,17 +1,16 @@
 /**
- * The request ConfigMap, which Pulumi writes and the pods only read. It holds the bootstrap size and permit, the
- * etcd minor version, and any request to recover or to accept rolled-back or kept volumes. The pods treat a missing
- * ConfigMap as no request. The values are annotations, because the provider replaces a ConfigMap whose data changes.
+ * Pulumi's request ConfigMap. The pods treat a missing one as no request. The values are annotations, because the provider replaces
+ * a ConfigMap whose data changes.
  */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import type { PulumiRequest } from "../../contract/requests";
 import { BOOTSTRAP_PERMIT, namesOf, RECORDED_STATE, RECOVER_FROM } from "../../names";
 import { input, resolved, type Options } from "../../settings/options";
 import { annotationsOf, FORCED, metadata } from "../shared/metadata";
 import type { Permit } from "./bootstrap-permit";
 
-/** The scripts in scripts/lib/ read these annotations by name. */
 export const ACCEPT_VOLUMES = "etcd-cluster/accept-volumes";
 export const KEPT_VOLUMES = "etcd-cluster/kept-volumes";
 const BOOTSTRAP_SIZE = "etcd-cluster/size-at-formation";
@@ -24,29 +23,24 @@ export function requestConfigMap(
 ): k8s.core.v1.ConfigMapArgs {
     const acceptVolumes = input(options, "acceptVolumes");
     const keptVolumes = input(options, "confirmKeptVolumes");
+    const annotations: { [Key in keyof PulumiRequest]: pulumi.Input<string> } = {
+        [BOOTSTRAP_SIZE]: resolved(options, ["initialClusterSize"], ({ initialClusterSize }) =>
+            String(initialClusterSize),
+        ),
+        ...(permit && {
+            [BOOTSTRAP_PERMIT]: permit.permitted as pulumi.Output<string>,
+            [RECORDED_STATE]: permit.current as pulumi.Output<string>,
+        }),
+        [ETCD_MINOR]: resolved(options, ["version"], ({ version }) => version.split(".").slice(0, 2).join(".")),
+        ...(options.confirmStorageMigration && { "etcd-cluster/storage-migration": options.confirmStorageMigration }),
+        ...(request && { [RECOVER_FROM]: request }),
+        ...(acceptVolumes !== undefined && { [ACCEPT_VOLUMES]: acceptVolumes }),
+        ...(keptVolumes !== undefined && { [KEPT_VOLUMES]: keptVolumes }),
+    };
     return {
         metadata: {
             ...metadata(options, namesOf(options.name).recoveryRequest),
-            annotations: annotationsOf(options, {
-                ...FORCED,
-                [BOOTSTRAP_SIZE]: resolved(options, ["initialClusterSize"], ({ initialClusterSize }) =>
-                    String(initialClusterSize),
-                ),
-                ...(permit && {
-                    [BOOTSTRAP_PERMIT]: permit.permitted as pulumi.Output<string>,
-                    // No pod reads this annotation. A change reruns the rollout, which reports a bootstrap that is not permitted.
-                    [RECORDED_STATE]: permit.current as pulumi.Output<string>,
-                }),
-                // Members that run a newer minor version downgrade their data to this one.
-                [ETCD_MINOR]: resolved(options, ["version"], ({ version }) => version.split(".").slice(0, 2).join(".")),
-                // No pod reads this annotation. A change reruns storageCheckJob.
-                ...(options.confirmStorageMigration && {
-                    "etcd-cluster/storage-migration": options.confirmStorageMigration,
-                }),
-                ...(request && { [RECOVER_FROM]: request }),
-                ...(acceptVolumes !== undefined && { [ACCEPT_VOLUMES]: acceptVolumes }),
-                ...(keptVolumes !== undefined && { [KEPT_VOLUMES]: keptVolumes }),
-            }),
+            annotations: annotationsOf(options, { ...FORCED, ...annotations }),
         },
     };
 }

@@ -289,8 +289,7 @@ await_outcome() {
         sleep 1
     done
     target_discard
-    log_status "the recovery from backup $(facts_get backup) was completed or refused"
-    file_read "$STATE_DIR/status" >"$TERMINATION_LOG" || true
+    echo "the recovery from backup $(facts_get backup) was completed or refused" >"$TERMINATION_LOG" || true
 }
 
 # is_blocked: whether the member has reported an obstacle for UNREADY_SECONDS. A more recent obstacle may only mean that the backup had

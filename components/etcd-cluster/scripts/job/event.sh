@@ -14,6 +14,7 @@ REPEAT_SECONDS=${REPEAT_SECONDS:-30}      # interval for repeating an unchanged 
 event_report_status() {
     local text since elapsed
     text=$(file_read "$STATE_DIR/status")
+    text=${text%"$NEWLINE"reason-code: *}
     case $text in
         waiting*) ;;
         *)

@@ -16,6 +16,8 @@ GATEWAY_SECONDS=5         # an HTTP request to the local etcd that the reconcile
 ALARM_REQUEST_SECONDS=15  # a login or an alarm request for a rollback, which fails without a second attempt
 ROOT_REQUEST_SECONDS=60   # a request to an etcd that has just started on restored data, and may still be loading it
 V2_CHECK_SECONDS=20       # the scan for v2 data blocks the reconcile loop, which must veto within VETO_SECONDS
+REPORT_METRICS_SECONDS=10 # the metrics in a report; with the next, it stays below the 20 s for which the command waits
+REPORT_QUORUM_SECONDS=5   # the check of the quorum in a report
 
 # Probes.
 STARTUP_PROBE_SECONDS=5  # one run; each failure is a pod event, and the kubelet's timeout is 10 s

@@ -219,7 +219,7 @@ finish() {
         log_status "waiting: all members run revision $REVISION, but the cluster state could not be updated: $KUBE_ERROR"
         return 1
     fi
-    log_status "all $STS_REPLICAS members run revision $REVISION"
+    log_reason "rolled-out replicas=$STS_REPLICAS" "all $STS_REPLICAS members run revision $REVISION"
 }
 
 # resume_writes: disarms the alarm of an abandoned rollback. etcdctl can only disarm all alarms, so no other may be active.

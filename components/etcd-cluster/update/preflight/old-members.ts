@@ -1,4 +1,5 @@
 /** Removing `joinExisting` closes the peer port to the old members, and lets `pulumi destroy` take their quorum. */
+import type { ClusterState } from "../../contract/cluster-state";
 import { rejectionOf, tryRequest, type ApiServer } from "../api/api-server";
 
 /** Throws unless the members have reported that no old member remains, or have never joined. */
@@ -10,7 +11,7 @@ export async function refuseWhileOldMembersRemain(api: ApiServer, name: string, 
             `refused, nothing was changed: joinExisting cannot be removed, because ConfigMap ${name} cannot be read to check that the old members have left. Run this again. If it still fails, and etcd-cluster status shows no old members, set preflightChecks to false for this update.`,
         );
     }
-    const data = clusterState?.data ?? {};
+    const data = (clusterState?.data ?? {}) as ClusterState;
     const hasJoined = data.formed !== undefined || data["old-members"] !== undefined;
     if (hasJoined && data["old-members"] !== "0") {
         throw new Error(

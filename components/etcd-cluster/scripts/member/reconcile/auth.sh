@@ -47,7 +47,7 @@ auth_verify() {
     fi
     if ! inherit_mark_verified || ! v2_verify_auth; then return 1; fi
     file_write "$STATE_DIR/auth-verified" "$secret"
-    log 'auth is on: anonymous reads are refused and root can log in'
+    log 'auth is on: anonymous reads are refused and root can log in (log-code: root-verified)'
 }
 
 # auth_protect: one attempt to turn auth on while etcd listens only on the loopback address; see ../protect.sh. Its reads need no
@@ -76,7 +76,7 @@ auth_rotate_password() {
     # etcdctl would truncate the password at the first space.
     if text_contains ' ' "$(cat "$PASSWORD_FILE")"; then return 1; fi
     etcd_ctl_with_password "$previous" "$LOCAL_CLIENT_URL" user passwd root --interactive=false <"$PASSWORD_FILE" >/dev/null || return 1
-    log 'the root user has the new password from the Secret; the previous password is invalid'
+    log 'the root user has the new password from the Secret; the previous password is invalid (log-code: root-changed)'
 }
 
 # auth_may_inherit: whether the data may come from a destroyed stack with the same token, which no identity reveals. That is possible
