@@ -1,7 +1,4 @@
 /** Why a member is not healthy: a reason code for programs, and a sentence for people. */
-import * as fs from "fs";
-import * as path from "path";
-
 import { POD_CODES } from "../../components/etcd-cluster/for-cli";
 import { printable } from "../terminal/output";
 
@@ -15,25 +12,11 @@ export interface Reason {
     fields?: Record<string, string>;
 }
 
-const TABLE = path.join(__dirname, "../../components/etcd-cluster/scripts/job/uncoded-statuses.txt");
-
-/** The code line that a pod of version 0.2.0 or earlier would have added to this sentence. */
-function earlierCodeLine(text: string): string {
-    const table = fs.readFileSync(TABLE, "utf8");
-    for (const [, code, field, pattern] of table.matchAll(/^([a-z0-9-]+)(?::(\w+))? (.+)$/gm)) {
-        const match = new RegExp(pattern!).exec(text);
-        if (match) {
-            return field ? `${code} ${field}=${match[1]}` : code!;
-        }
-    }
-    return "other";
-}
-
 /** Parses a member's status file or termination message. A newer pod may report a code that this version does not know. */
 export function parseReason(status: string): Reason {
     const lines = status.trim().split("\n").map(printable);
     const text = lines[0]!;
-    const line = /^reason-code: (.*)/.exec(lines.at(-1)!)?.[1] ?? earlierCodeLine(text);
+    const line = /^reason-code: (.*)/.exec(lines.at(-1)!)?.[1] ?? "";
     const [, word, field, value] = /^(\S*)(?: (\w+)=(.*))?/.exec(line)!;
     const code = POD_CODES.find((each) => each === word) ?? "other";
     return { code, text, ...(field && { fields: { [field]: value! } }) };

@@ -353,7 +353,6 @@ export const LESSER_CAUSES: Record<Exclude<Code, keyof typeof CAUSES>, Rule> = {
             manual: RESIZE,
         }),
     ],
-    "wait-other": ["member-down", inspect(DOWN)],
     "wait-quorum": ["member-down", inspect(NO_LEADER, "It joins once it reaches members that have a quorum.")],
     "wait-voters": ["join-blocked", inspect("docs/operations.md, 'Scale up while a member is down'", undefined, SAFE)],
 };

@@ -14,7 +14,6 @@ const USUAL_SECONDS: Partial<Record<Code, number>> = {
     starting: 300,
     "unready-no-leader": 300,
     "wait-expansion": 900,
-    "wait-other": 600,
     "wait-quorum": 300,
     "wait-recovery": 600,
 };

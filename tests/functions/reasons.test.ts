@@ -29,7 +29,7 @@ describe("reason codes", () => {
         const causes = /crash_cause STATUS: prints (.*?)\./.exec(members)![1]!.split(/, | or /);
         const reported = codes.flatMap((code) => causes.map((cause) => code.replace("$cause", cause)));
         const written = Array.from(members.matchAll(/'reason-code: ([\w-]+)'/g), ([, code]) => code);
-        assert.deepEqual([...new Set([...reported, ...written, "wait-other"])].sort(), [...POD_CODES].sort());
+        assert.deepEqual([...new Set([...reported, ...written])].sort(), [...POD_CODES].sort());
     });
 
     it("each have more advice than an unknown code", () => {
@@ -56,6 +56,7 @@ describe("reason codes", () => {
         const codeOf = (status: string) => new Shell(["rollout/rollout"]).run(`reason_code '${status}'`).out;
         assert.deepEqual(codeOf("for people reason-code: unready-unknown-user user=a b"), ["unready-unknown-user"]);
         assert.deepEqual(codeOf("CRASHED: the volume is full"), []);
+        assert.equal(parseReason("CRASHED: the volume is full").code, "other");
     });
 
     it("do not advise waiting for a recovery from an ordinal without data", () => {

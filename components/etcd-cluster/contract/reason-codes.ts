@@ -39,7 +39,6 @@ export const POD_CODES = [
     "wait-existing-cluster",
     "wait-expansion",
     "wait-name-conflict",
-    "wait-other",
     "wait-quorum",
     "wait-recovery",
     "wait-recovery-blocked",
