@@ -1,5 +1,5 @@
 // Polls for a condition, and reports the last result when it times out.
-import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "util";
 
 interface WaitOptions {
     /** Seconds. Generous on purpose: a slow machine must not fail a test that is about order, not speed. */
@@ -9,6 +9,10 @@ interface WaitOptions {
     /** Shown when the limit is reached, e.g. the tail of every log. */
     report?: () => string;
 }
+
+// Both stay real while a unit test fakes the product's clock, which is timers/promises and performance.now.
+export const sleep: (milliseconds: number) => Promise<void> = promisify(setTimeout);
+const now = (): number => process.uptime() * 1000;
 
 /**
  * Most polls start a process, and concurrent polls slow a busy machine further, so each poller runs about a quarter of
@@ -23,10 +27,10 @@ export async function waitFor<T>(
     options: WaitOptions = {},
 ): Promise<NonNullable<T>> {
     const limit = options.limit ?? 180;
-    const deadline = performance.now() + limit * 1000;
+    const deadline = now() + limit * 1000;
     let last = "the condition was false";
     do {
-        const began = performance.now();
+        const began = now();
         try {
             const result = await condition();
             if (result) {
@@ -36,7 +40,7 @@ export async function waitFor<T>(
         } catch (error) {
             last = String(error);
         }
-        await sleep(Math.max(options.interval ?? 100, pauseAfter(performance.now() - began)));
-    } while (performance.now() < deadline);
+        await sleep(Math.max(options.interval ?? 100, pauseAfter(now() - began)));
+    } while (now() < deadline);
     throw new Error(`waited ${limit} s for: ${what} (last: ${last})\n${options.report?.() ?? ""}`);
 }

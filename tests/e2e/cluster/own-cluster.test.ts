@@ -12,13 +12,13 @@ import { healthy } from "../../support/e2e/members-table";
 
 const on =
     (changes: NodeJS.ProcessEnv) =>
-    (...args: string[]) =>
-        runWith(changes, ...args);
+    (command: string, ...args: string[]) =>
+        runWith(changes, command, "--context", "local", ...args);
 
 describe("the commands on a user's own Kubernetes cluster", () => {
     before(createCache);
 
-    it("use the cluster that KUBECONFIG names, and keep its volumes", async () => {
+    it("use the cluster that --context names, and keep its volumes", async () => {
         const KUBECONFIG = process.env.TEST_KUBECONFIG!;
         const own = on({ KUBECONFIG });
         const { stdout, stderr } = await own("up");
@@ -28,7 +28,7 @@ describe("the commands on a user's own Kubernetes cluster", () => {
 
         // --context overrides the current context, also for a kubectl that is run in the shell.
         const named = on({ KUBECONFIG: selectingAnother(KUBECONFIG) });
-        const typed = await named("shell", "--context", "local", "kubectl get statefulset -A -o name");
+        const typed = await named("shell", "kubectl get statefulset -A -o name");
         assert.match(typed.stdout, /^statefulset.apps\/infra-etcd-cluster$/m);
 
         const without = on({ KUBECONFIG, PATH: pathWithout("kubectl") });

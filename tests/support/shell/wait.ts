@@ -1,8 +1,7 @@
 // How the tests wait and poll.
-import { setTimeout as sleep } from "node:timers/promises";
+import { sleep, waitFor } from "../../../tools/support/wait";
 
-export { waitFor } from "../../../tools/support/wait";
-export { sleep };
+export { sleep, waitFor };
 
 /** Runs `work`, and meanwhile repeats `step` with pauses of `interval` milliseconds. Fails if either fails. */
 export async function repeatDuring<T>(
