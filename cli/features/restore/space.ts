@@ -1,11 +1,8 @@
-/** Whether a restore fits on a member's volume. The pods check that again; see scripts/member/receive.sh. */
+/** Whether a restore fits on a member's volume. The member can check a file only after its upload. */
 import { UPLOADED, parseQuantity, STORAGE_SIZE, RESERVE_BYTES } from "../../../components/etcd-cluster/for-cli";
 import type { Member, View } from "../../cluster/view";
 import { Refusal } from "../../terminal/errors";
 import { formatSize } from "../../terminal/output";
-
-/** The margin on a volume with old data, whose WAL files later free the space for the new ones. */
-const MARGIN_BYTES = 16 * 2 ** 20;
 
 /** Refuses unless the restore fits. A snapshot file needs twice its size, because it is unpacked on the volume; a backup arrives unpacked. */
 export function refuseUnlessFitting(view: View, { name, report, claim }: Member, size: number, isFile: boolean): void {
@@ -14,9 +11,8 @@ export function refuseUnlessFitting(view: View, { name, report, claim }: Member,
     if (!report || willExpand) {
         return;
     }
-    const needed = isFile ? 2 * size + RESERVE_BYTES : size + (report.hasData ? MARGIN_BYTES : RESERVE_BYTES);
-    const { freeBytes, spareBytes = 0, leftoverBytes = 0, uploadBytes = 0 } = report;
-    const missing = needed - freeBytes - spareBytes - (isFile ? uploadBytes : leftoverBytes);
+    const { freeBytes, backupSpaceBytes, spareBytes = 0, uploadBytes = 0 } = report;
+    const missing = isFile ? 2 * size + RESERVE_BYTES - freeBytes - spareBytes - uploadBytes : size - backupSpaceBytes;
     if (missing > 0 && !isFile && missing <= uploadBytes) {
         const deletion = view.cluster.callCommand(name, ["upload", "delete", UPLOADED]);
         throw new Refusal(

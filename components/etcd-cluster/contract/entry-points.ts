@@ -35,7 +35,7 @@ type CredentialsStep =
 
 /** The name of a user's snapshot file on the volume. The names are fixed, so that no upload can replace a member's own file. */
 export const UPLOADED = "snapshot.db";
-/** The name of the snapshot of `migrate from`. The pods wait for it; see scripts/member/recovery/preflight.sh. */
+/** The name of the snapshot of `migrate from`. The members get it as MIGRATION_SNAPSHOT, and wait for that file. */
 export const COPY_NAME = "migrate-from.db";
 export type UploadName = typeof UPLOADED | typeof COPY_NAME;
 

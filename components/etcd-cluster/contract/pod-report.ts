@@ -7,9 +7,6 @@ import { X509Certificate } from "crypto";
 import { attempt } from "../util/attempt";
 import { CONTRACT_VERSION } from "./version";
 
-/** etcd's WAL needs this much of the volume; scripts/lib/snapshot.sh has the same figure. */
-export const RESERVE_BYTES = 144 * 2 ** 20;
-
 export interface PodReport extends EtcdReport {
     /** What the scripts are doing, in the format of reason-codes.ts. It is stale while the pod is Ready. */
     status: string;
@@ -26,8 +23,8 @@ export interface PodReport extends EtcdReport {
     freeBytes: number;
     /** Quarantined data, which any restore may delete. */
     spareBytes?: number;
-    /** The directories of earlier restores, which only the restore of a backup deletes. */
-    leftoverBytes?: number;
+    /** The size of the largest backup that can be restored here. */
+    backupSpaceBytes: number;
     /** The size of an uploaded snapshot file, which only the next upload replaces. */
     uploadBytes?: number;
     certificateBegins?: Date;
@@ -86,7 +83,7 @@ export function parseReport(record: string): PodReport | undefined {
         generation: text("generation"),
         freeBytes: number("freeBytes"),
         spareBytes: number("spareBytes"),
-        leftoverBytes: number("leftoverBytes"),
+        backupSpaceBytes: number("backupSpaceBytes"),
         uploadBytes: number("uploadBytes"),
         ...parseEtcdReport(record),
         ...parseExpiries(text("certificates") ?? ""),

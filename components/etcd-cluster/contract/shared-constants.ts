@@ -1,5 +1,11 @@
 /** Figures and names by which both the scripts and the TypeScript decide. The scripts have no copy: they get them as variables. */
 import { STAMP } from "../names";
+import { COPY_NAME } from "./entry-points";
+
+/** A data directory needs this much beside its database: two WAL segments of 64 MiB that etcd preallocates, and a margin. */
+export const RESERVE_BYTES = 144 * 2 ** 20;
+
+export const POD_CONSTANTS = { RESTORE_OVERHEAD_KB: String(RESERVE_BYTES / 1024), MIGRATION_SNAPSHOT: COPY_NAME };
 
 /** What `kubectl rollout restart` and Reloader put into a pod template to restart its pods. */
 export const RESTART_ANNOTATIONS = ["kubectl.kubernetes.io/restartedAt", "reloader.stakater.com/last-reloaded-from"];

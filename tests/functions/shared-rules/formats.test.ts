@@ -9,7 +9,6 @@ import { readFact, recordFact } from "../../../archiver/facts";
 import { OPERATIONS } from "../../../archiver/store/operations";
 import { checkSnapshot } from "../../../cli/backups/snapshot-file";
 import { isRollbackAlarm, parseMembership } from "../../../cli/cluster/membership";
-import { COPY_NAME } from "../../../components/etcd-cluster/for-cli";
 import { keepCommand } from "../../../components/etcd-cluster/settings/formats/kept-volumes";
 import { parseQuantity } from "../../../components/etcd-cluster/settings/values/quantity";
 import { fresh, learner, Shell, voter } from "../../support/shell/functions";
@@ -39,10 +38,6 @@ describe("the scripts and the TypeScript agree on", () => {
     it("the alarm of a rollback", () => {
         const { out } = new Shell(["lib/env"]).run('echo "$ROLLBACK_ALARM"');
         assert.deepEqual(parseMembership(out[0]!).alarms.map(isRollbackAlarm), [true]);
-    });
-
-    it("the snapshot of a migration", () => {
-        assert.ok(new Shell(["member/start"]).succeeds(`REQUEST='0 nonce ${COPY_NAME}'; preflight_awaits_migration`));
     });
 
     it("the fields of the member list", () => {

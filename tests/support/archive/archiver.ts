@@ -8,13 +8,14 @@ import * as path from "path";
 
 import { buildSync } from "esbuild";
 
-import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
 import type { ArchiveStatus } from "../../../archiver/contract";
+import { POD_CONSTANTS } from "../../../components/etcd-cluster/contract/shared-constants";
+import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
 import { collect, type Outcome } from "../../../tools/support/run";
+import { SCRIPTS } from "../../../tools/support/scripts";
 import { signal } from "../../../tools/support/signal";
 import { FORMATS, programOf } from "../e2e/earlier-programs";
 import { Store } from "../shell/backup";
-import { SCRIPTS } from "../../../tools/support/scripts";
 import { waitFor } from "../shell/wait";
 import { Members, newAddress, type Options } from "./members";
 
@@ -58,6 +59,7 @@ export class Pod {
                 VERIFY_SECONDS: "900",
                 RETENTION: "job",
             },
+            ...POD_CONSTANTS,
             ...env,
         };
     }

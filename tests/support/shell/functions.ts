@@ -5,6 +5,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import {
+    POD_CONSTANTS,
     DEFRAGMENTATION_CONSTANTS,
     JOB_CONSTANTS,
     UNJOINABLE_VERSIONS,
@@ -152,7 +153,7 @@ export class Shell {
                     INITIAL_CLUSTER_TOKEN: "token",
                     MAX_REPLICAS: "9",
                 },
-                ...{ ...JOB_CONSTANTS, ...DEFRAGMENTATION_CONSTANTS, UNJOINABLE_VERSIONS },
+                ...{ ...POD_CONSTANTS, ...JOB_CONSTANTS, ...DEFRAGMENTATION_CONSTANTS, UNJOINABLE_VERSIONS },
                 DATA_ROOT: path.join(this.folder, "data"),
                 STATE_DIR: path.join(this.folder, "state"),
                 SCRIPTS_DIR: SCRIPTS,

@@ -30,6 +30,7 @@ export function member(ordinal: number, report: Partial<PodReport> = {}, raftInd
         hasData: true,
         isJoining: false,
         freeBytes: 1e9,
+        backupSpaceBytes: 1e9,
         time: 1000,
         ...report,
     };

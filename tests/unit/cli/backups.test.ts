@@ -86,32 +86,18 @@ describe("hourly backups, of which the newest was taken at 01:00", () => {
 
 describe("the plan of a restore of 256 MB", () => {
     const MEBI = 2 ** 20;
-    const fits = (free: number, report: object = {}, isFile = false, annotations = {}) => {
-        const current = view([member(0, { freeBytes: free * MEBI, ...report })], { objects: SUPPORTED });
-        current.statefulSet!.metadata = { annotations };
-        try {
-            return Boolean(planRestore(current, { name: "b", text: "b", isFile, size: 256 * MEBI }, {}));
-        } catch (error) {
-            assert.match((error as Error).message, /the volume of db-0 lacks .* Raise storageSize/);
-            return false;
-        }
-    };
+    const source = { name: "b", text: "b", isFile: false, size: 256 * MEBI };
 
-    it("needs space for one copy of a backup, and for two of a file", () => {
-        const empty = { hasQuorum: false, hasData: false };
-        assert.deepEqual([fits(272), fits(400, empty), fits(656, empty, true)], [true, true, true]);
-        assert.deepEqual([fits(271), fits(399, empty), fits(655, empty, true)], [false, false, false]);
-    });
-
-    it("counts quarantined data as free, and leaves a volume that will be expanded to the Job", () => {
-        assert.ok(fits(0, { spareBytes: 272 * MEBI }));
-        assert.ok(fits(0, {}, false, { "etcd-cluster/storage-size": "2Gi" }));
+    it("leaves a volume that will be expanded to the Job", () => {
+        const current = view([member(0, { backupSpaceBytes: 0 })], { objects: SUPPORTED });
+        assert.throws(() => planRestore(current, source, {}), /the volume of db-0 lacks .* Raise storageSize/);
+        current.statefulSet!.metadata = { annotations: { "etcd-cluster/storage-size": "2Gi" } };
+        assert.ok(planRestore(current, source, {}));
     });
 
     it("names an uploaded file that is in the way", () => {
-        const current = view([member(0, { freeBytes: 0, uploadBytes: 300 * MEBI })], { objects: SUPPORTED });
-        const source = { name: "b", text: "b", isFile: false, size: 256 * MEBI };
-        assert.throws(() => planRestore(current, source, {}), /exec db-0 .*rm \/var\/run\/etcd\/snapshot\.db$/m);
+        const current = view([member(0, { backupSpaceBytes: 0, uploadBytes: 300 * MEBI })], { objects: SUPPORTED });
+        assert.throws(() => planRestore(current, source, {}), /exec db-0 .*upload\.sh delete snapshot\.db$/m);
     });
 });
 

@@ -142,6 +142,8 @@ describe("the StatefulSet", () => {
                 ["INITIAL_CLUSTER_TOKEN", "token"],
                 ["PATH", "/scripts/bin:/toolbox:/usr/local/bin:/usr/local/sbin:/usr/bin:/usr/sbin:/bin:/sbin"],
                 ["HOME", "/state"],
+                ["RESTORE_OVERHEAD_KB", "147456"],
+                ["MIGRATION_SNAPSHOT", "migrate-from.db"],
                 ["TLS_DIR", "/secrets/tls"],
                 ["MEMORY_LIMIT_MIB", "limits.memory"],
                 // etcd reads ETCD_ variables as flags and logs their values. Only these may have that prefix.

@@ -1,8 +1,7 @@
 /** Copies a snapshot of the source into the new stack. The source's writes stop only once the new pods wait for it. */
 import * as fs from "fs";
-import { setTimeout as sleep } from "timers/promises";
 
-import { COPY_NAME } from "../../../../components/etcd-cluster/for-cli";
+import { poll, COPY_NAME } from "../../../../components/etcd-cluster/for-cli";
 import { upload } from "../../../backups/snapshot-file";
 import type { Cluster } from "../../../cluster/cluster";
 import { succeeding } from "../../../cluster/kubectl";
@@ -98,7 +97,7 @@ async function failRollout({ kubectl, names }: Cluster): Promise<void> {
 /** Waits for the new pods until the update ends. An unusable password is no error, because its pod may be about to be replaced. */
 async function awaitPods({ cluster }: Migration, hasEnded: () => boolean): Promise<View> {
     const report = logOnce();
-    for (; ; await sleep(POLL_MS)) {
+    const waiting = await poll({ everyMs: POLL_MS }, async () => {
         const isLast = hasEnded();
         const view = await readView(cluster).catch(() => undefined);
         if (view?.statefulSet && view.members.every((member) => member.report) && (!isLast || view.state?.formed)) {
@@ -111,7 +110,9 @@ async function awaitPods({ cluster }: Migration, hasEnded: () => boolean): Promi
         if (isLast) {
             throw new Error("pulumi up has ended, and the new pods do not wait for the snapshot.");
         }
-    }
+        return undefined;
+    });
+    return waiting!;
 }
 
 /** Repeats the checks of the chart, which may have been upgraded since the plan. */

@@ -2,7 +2,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { JOB_CONSTANTS, UNJOINABLE_VERSIONS } from "../../contract/shared-constants";
+import { POD_CONSTANTS, JOB_CONSTANTS, UNJOINABLE_VERSIONS } from "../../contract/shared-constants";
 import { labelsOf, namesOf, PASSWORD_KEY } from "../../names";
 import { withDefaultResources } from "../../settings/formats/resources";
 import type { Options, OptionsIn } from "../../settings/options";
@@ -106,6 +106,7 @@ export function scriptEnvironment(
             INITIAL_CLUSTER_TOKEN: initialClusterToken,
             PATH: `${pathPrefix}/toolbox:/usr/local/bin:/usr/local/sbin:/usr/bin:/usr/sbin:/bin:/sbin`,
             HOME: "/state",
+            ...POD_CONSTANTS,
             TLS_DIR: options.tls !== "off" && TLS_DIR,
             // A migration from `off` keeps HTTP beside HTTPS. Any other one trusts a second CA.
             ...(options.tlsMigration?.from === "off"

@@ -1,8 +1,6 @@
 #!/bin/sh
 # Checks a snapshot file, and creates a data directory from it. The file is only read.
 
-RESTORE_OVERHEAD_KB=${RESTORE_OVERHEAD_KB:-147456}      # two 64 MB WAL segments that etcd preallocates, plus a margin
-
 # snapshot_etcdutl ARGS...: runs etcdutl, or etcdctl, which had the snapshot commands up to etcd 3.4.
 snapshot_etcdutl() {
     if command -v etcdutl >/dev/null; then etcdutl "$@"; else etcdctl "$@"; fi

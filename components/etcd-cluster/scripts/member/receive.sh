@@ -9,14 +9,14 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/text.sh"
 . "$SCRIPTS_DIR/lib/file.sh"
 . "$SCRIPTS_DIR/lib/snapshot.sh"
+. "$SCRIPTS_DIR/member/free-space.sh"
 
 INCOMING=$DATA_ROOT/incoming              # with a suffix, a copy in progress; without one, a directory that is being deleted
-MARGIN_KB=16384                           # free space for a member that keeps writing during the copy
 
 # main describe | unpack KB COPY | accept NAME COPY | discard: runs that step.
 main() {
     case $1 in
-        describe) echo "$(($(free_kb) + $(disposable_kb))) $(snapshot_minor_version)" ;;
+        describe) echo "$(free_space_for_backup) $(snapshot_minor_version)" ;;
         unpack) unpack "$2" "$INCOMING-$3" ;;
         accept) accept "$DATA_ROOT/$2" "$INCOMING-$3" ;;
         discard) discard ;;
@@ -24,23 +24,11 @@ main() {
     esac
 }
 
-# free_kb: prints how large a new data directory may be. Its WAL files later take the space of the old ones, if there are any.
-free_kb() {
-    local reserve="$RESTORE_OVERHEAD_KB"
-    if [ -d "$DATA_DIR/member/wal" ]; then reserve=$MARGIN_KB; fi
-    echo $(($(df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $4 }') - reserve))
-}
-
-# disposable_kb: prints the size of the quarantined data and of earlier restores' directories, which unpack may delete.
-disposable_kb() {
-    du -sk "$DATA_ROOT/set-aside" "$INCOMING"* "$DATA_ROOT"/backup-*.db/ 2>/dev/null | awk '{ sum += $1 } END { print sum + 0 }'
-}
-
 # unpack KB DIRECTORY: extracts the archive on standard input, and prints the checksums of its files.
 unpack() {
     local flushing
     discard
-    if [ "$(free_kb)" -lt "$1" ]; then rm -rf "$DATA_ROOT/set-aside"; fi
+    if [ "$(free_space_for_directory)" -lt "$1" ]; then rm -rf "$DATA_ROOT/set-aside"; fi
     mkdir -m 700 "$2"
     tar -x -o -C "$2"
     # shellcheck disable=SC2046 # one word per path; etcd's paths contain no spaces

@@ -52,7 +52,7 @@ preflight_disks_are_empty() {
 preflight_awaits_migration() {
     local name
     name=$(request_snapshot_name "$REQUEST")
-    if [ "$name" != migrate-from.db ] || [ -e "$DATA_ROOT/$name" ]; then return 1; fi
+    if [ "$name" != "$MIGRATION_SNAPSHOT" ] || [ -e "$DATA_ROOT/$name" ]; then return 1; fi
     file_write "$STATE_DIR/recovery-since" held
     log_reason wait-recovery 'WAITING for the snapshot of etcd-cluster migrate from. If that command has ended, run it again.'
 }
