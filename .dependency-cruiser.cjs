@@ -68,6 +68,7 @@ module.exports = {
         ]),
 
         forbid("cli-uses-its-entry-point", { path: "^cli/" }, { path: `^${COMPONENT}(?!for-cli\\.ts)` }),
+        forbid("cli-uses-the-archivers-contract", { path: "^cli/" }, { path: "^archiver/(?!contract\\.ts)" }),
         // The files of stacks/ that the command loads must not load the SDK, so they use the command's entry point.
         forbid("stacks-use-an-entry-point", { path: "^stacks/" }, { path: `^${COMPONENT}(?!for-(stacks|cli)\\.ts)` }),
         forbid(

@@ -1,6 +1,34 @@
 import prettier from "eslint-config-prettier";
 import tseslint from "typescript-eslint";
 
+const STYLE = [
+    {
+        selector:
+            "ExpressionStatement > :matches(AwaitExpression, UnaryExpression[operator='void']) > :matches(LogicalExpression, ConditionalExpression)",
+        message: "Use if for a side effect.",
+    },
+    {
+        selector: "AwaitExpression > LogicalExpression[operator='&&']",
+        message: "Use if in place of await (a && b()).",
+    },
+    {
+        selector: "VariableDeclarator[id.type='ArrayPattern'][init.type='ArrayExpression']",
+        message: "Declare each variable by itself.",
+    },
+];
+
+/** Shell code and paths in a pod are strings, which no import shows. */
+const POD_PATH = String.raw`/(^|[^\w.])\u002F(scripts|state|secrets|var)\u002F/`;
+const ONLY_ENTRY_POINTS = [
+    "Identifier[name='execArguments']",
+    "ArrayExpression > Literal[value='exec']",
+    `:matches(Literal[value=${POD_PATH}], TemplateElement[value.raw=${POD_PATH}])`,
+    "TemplateElement[value.raw=/ -- \\S*sh /]",
+].map((selector) => ({
+    selector,
+    message: "Call an entry point of components/etcd-cluster/contract/entry-points.ts.",
+}));
+
 export default tseslint.config(
     // Only installed and generated code is ignored.
     { ignores: ["node_modules/", "dist/"] },
@@ -26,23 +54,21 @@ export default tseslint.config(
     {
         files: ["{archiver,cli,components,etcd-client,stacks}/**/*.ts"],
         rules: {
-            "no-restricted-syntax": [
-                "error",
-                {
-                    selector:
-                        "ExpressionStatement > :matches(AwaitExpression, UnaryExpression[operator='void']) > :matches(LogicalExpression, ConditionalExpression)",
-                    message: "Use if for a side effect.",
-                },
-                {
-                    selector: "AwaitExpression > LogicalExpression[operator='&&']",
-                    message: "Use if in place of await (a && b()).",
-                },
-                {
-                    selector: "VariableDeclarator[id.type='ArrayPattern'][init.type='ArrayExpression']",
-                    message: "Declare each variable by itself.",
-                },
-            ],
+            "no-restricted-syntax": ["error", ...STYLE],
         },
+    },
+    {
+        files: ["cli/**/*.ts"],
+        ignores: [
+            // These call the entry points.
+            "cli/cluster/cluster.ts",
+            "cli/backups/archiver.ts",
+            // These work with pods of any contract version.
+            "cli/features/{connect/command,etcdctl/command,snapshot/save}.ts",
+            // These pods are not members.
+            "cli/features/{check/client,migrate/chart/source}.ts",
+        ],
+        rules: { "no-restricted-syntax": ["error", ...STYLE, ...ONLY_ENTRY_POINTS] },
     },
     { files: ["**/*.cjs", "cli/bin/etcd-cluster"], rules: { "@typescript-eslint/no-require-imports": "off" } },
     {

@@ -4,7 +4,10 @@
  */
 export { byAge, formatStamp, parseBackupName, parseManifest, parsePointName, type Manifest } from "./catalogue/names";
 
-/** The entry point in the archiver's container. With the argument `status`, it prints an `ArchiveStatus` without starting Node.js. */
+/**
+ * The entry point in the archiver's container. With the argument `status`, it prints an `ArchiveStatus` without starting Node.js.
+ * After `--attached`, a query that reads no input ends when standard input closes.
+ */
 export const ARCHIVER_SCRIPT = "backup/archiver.sh";
 
 export interface Queries {

@@ -1,5 +1,5 @@
 /** The state of the continuous backups, for `status`, `doctor` and `backup list`. */
-import { ARCHIVER_SCRIPT, type ArchiveStatus, type ListedWindow } from "../../archiver/contract";
+import type { ArchiveStatus, ListedWindow } from "../../archiver/contract";
 import { extractError } from "../cluster/kubectl";
 import type { ArchiveState, View } from "../cluster/view";
 import { formatAge, printable, table } from "../terminal/output";
@@ -14,8 +14,7 @@ export async function readArchive(view: View): Promise<ArchiveState | undefined>
     if (!pod) {
         return isContinuous(view) ? { silence: "the archiver is not running" } : undefined;
     }
-    const command = ["/toolbox/sh", `/scripts/${ARCHIVER_SCRIPT}`, "status"];
-    const { status, stdout, stderr } = await view.cluster.kubectl.run(inArchiver(pod, command), { seconds: 10 });
+    const { status, stdout, stderr } = await view.cluster.kubectl.run(inArchiver(pod, ["status"]), { seconds: 10 });
     try {
         return JSON.parse(status === 0 ? stdout : "") as ArchiveStatus;
     } catch {

@@ -13,8 +13,7 @@ import {
     type Queries,
     type Query,
 } from "../../archiver/contract";
-import { ARCHIVER_CONTAINER, millisecondsIn, pointSelector } from "../../components/etcd-cluster/for-cli";
-import { endingWithInput } from "../cluster/cluster";
+import { SHELL, ARCHIVER_CONTAINER, millisecondsIn, pointSelector } from "../../components/etcd-cluster/for-cli";
 import { extractError, waitForExit } from "../cluster/kubectl";
 import { createdAt } from "../cluster/pods";
 import { findObject, type Objects, type View } from "../cluster/view";
@@ -35,8 +34,17 @@ export function findArchiver({ objects }: Objects): string | undefined {
     return running[0]?.metadata?.name;
 }
 
-export function inArchiver(pod: string, command: string[], flags: string[] = []): string[] {
-    return ["exec", ...flags, pod, `--container=${ARCHIVER_CONTAINER}`, "--", ...command];
+export function inArchiver(pod: string, args: string[], flags: string[] = []): string[] {
+    return [
+        "exec",
+        ...flags,
+        pod,
+        `--container=${ARCHIVER_CONTAINER}`,
+        "--",
+        SHELL,
+        `/scripts/${ARCHIVER_SCRIPT}`,
+        ...args,
+    ];
 }
 
 /** Runs a query of the archiver's program, shows its progress, and yields its results. */
@@ -56,8 +64,7 @@ export async function* query<Q extends Query>(
     if (!pod) {
         throw new Error(`the archiver is not running. Next: ${cluster.command("doctor")}`);
     }
-    const script = [`/scripts/${ARCHIVER_SCRIPT}`, name, ...args];
-    const command = ["/toolbox/sh", ...(input ? script : endingWithInput(script))];
+    const command = [...(input ? [] : ["--attached"]), name, ...args];
     const child = cluster.kubectl.start(inArchiver(pod, command, ["--stdin"]), "pipe");
     const status = waitForExit(child);
     // The exit status reports why kubectl did not read its input.

@@ -2,8 +2,8 @@
 import { createHash } from "crypto";
 import * as fs from "fs";
 
-import { scriptOf, UPLOADED, RESERVE_BYTES, type UploadName } from "../../components/etcd-cluster/for-cli";
-import { execArguments, type Cluster } from "../cluster/cluster";
+import { UPLOADED, RESERVE_BYTES, type UploadName } from "../../components/etcd-cluster/for-cli";
+import { callArguments, type Cluster } from "../cluster/cluster";
 import { extractError, waitForExit, succeeding } from "../cluster/kubectl";
 import type { Member } from "../cluster/view";
 import { Refusal, UsageError } from "../terminal/errors";
@@ -37,7 +37,7 @@ export async function upload(
     const descriptor = fs.openSync(file, "r");
     await transfer(
         cluster,
-        execArguments(name, scriptOf(["upload", "receive"]), ["--stdin"]),
+        callArguments(name, ["upload", "receive"], ["--stdin"]),
         [descriptor, "ignore"],
         () => "still uploading",
     ).finally(() => fs.closeSync(descriptor));

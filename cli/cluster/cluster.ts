@@ -149,7 +149,7 @@ export class Cluster {
     /** Runs an entry point in a member's pod. */
     call(pod: string, call: Call, options?: RunOptions): Promise<Outcome> {
         const flags = options?.input === undefined ? [] : ["--stdin"];
-        return this.kubectl.run(execArguments(pod, scriptOf(call), flags), options);
+        return this.kubectl.run(callArguments(pod, call, flags), options);
     }
 
     /** Runs etcdctl as root against the pod's own member. Throws if it fails. */
@@ -159,6 +159,10 @@ export class Cluster {
     }
 }
 
+export const callArguments = (pod: string, call: Call, flags?: string[]): string[] =>
+    execArguments(pod, scriptOf(call), flags);
+
+/** Runs any shell code, so lint allows it only where the contract does not apply. */
 export function execArguments(pod: string, args: string[], flags: string[] = []): string[] {
     return ["exec", ...flags, pod, `--container=${CONTAINER}`, "--", SHELL, ...args];
 }
@@ -173,18 +177,3 @@ export function selectionFlags({ kubeconfig, context, cluster, namespace, name }
     });
     return flags.flatMap(([flag, value]) => (value === undefined ? [] : [flag, value]));
 }
-
-/**
- * The shell's arguments for a script that reads no input. The container runtime keeps a process running after kubectl has exited, so
- * a wrapper kills the script when kubectl's stdin closes. The caller must keep that stdin open.
- */
-export const endingWithInput = (args: string[]): string[] => ["-c", END_WITH_INPUT, "sh", SHELL, ...args];
-
-const END_WITH_INPUT = `exec 3<&0
-"$@" </dev/null 3<&- &
-child=$!
-{ read -r line <&3; kill "$child"; } >/dev/null 2>&1 &
-wait "$child" 2>/dev/null
-code=$?
-kill $! 2>/dev/null
-exit "$code"`;

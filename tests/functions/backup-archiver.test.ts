@@ -10,6 +10,16 @@ describe("the archiver's launcher", () => {
         assert.deepEqual(out, [out[0], `${out[0]} --max-semi-space-size=2 /archiver/main.js record`]);
     });
 
+    it("ends an attached query when its input closes, and otherwise passes on its status", () => {
+        const statusOf = (program: string, input: string) =>
+            step("backup/archiver")
+                .has("data/node", `#!/bin/sh\n${program}`)
+                .run(`cd "$DATA_ROOT"; chmod +x node; mkfifo open; PATH=$PWD:$PATH; main --attached windows ${input}`)
+                .status;
+        assert.equal(statusOf("exec sleep 600", "</dev/null"), 143);
+        assert.equal(statusOf('[ "$3" = windows ] && exit 3', "<>open"), 3);
+    });
+
     it("fetches the status without Node.js", () => {
         const { out } = step("backup/archiver").run('sh "$SCRIPTS_DIR/backup/archiver.sh" status 2>&1 || true');
         assert.match(out.join(), /^wget: can't connect to remote host \(127\.0\.0\.1\)/);

@@ -4,7 +4,7 @@ import type { Lane, Plan } from "./tier";
 import * as tiers from "./tiers";
 
 /** The files of tests/scripts that `npm test` runs on every commit. `npm test -- all` runs the others. */
-const CORE_SCRIPTS: string[] = ["bootstrap", "loss", "backup-restore"];
+const CORE_SCRIPTS: string[] = ["bootstrap", "loss", "backup-restore", "contract"];
 
 /** Where the journey cannot run, the check on kind takes its place. */
 const needsKind = tiers.journey.unavailable() !== undefined;

@@ -1,8 +1,8 @@
 /** `etcdctl -- ARGS`: runs etcdctl as root in a member's pod. */
 import type { Command } from "commander";
 
-import { ETCDCTL } from "../../../components/etcd-cluster/for-cli";
-import { endingWithInput, execArguments, type Cluster } from "../../cluster/cluster";
+import { SHELL, ETCDCTL } from "../../../components/etcd-cluster/for-cli";
+import { execArguments, type Cluster } from "../../cluster/cluster";
 import { waitForExit } from "../../cluster/kubectl";
 import { isUnasked, memberAt, readViewOfAnyVersion, type Member, type View } from "../../cluster/view";
 import { add, memberOption } from "../../command-line";
@@ -31,6 +31,21 @@ async function etcdctl(cluster: Cluster, options: { member?: number }, args: str
     const input = readsInput(args) ? "inherit" : "pipe";
     return waitForExit(cluster.kubectl.start(execArguments(name, command, flags), [input, "inherit", "inherit"]));
 }
+
+/**
+ * The shell's arguments for a script that reads no input. The container runtime keeps a process running after kubectl has exited, so
+ * a wrapper kills the script when kubectl's stdin closes. The caller must keep that stdin open.
+ */
+export const endingWithInput = (args: string[]): string[] => ["-c", END_WITH_INPUT, "sh", SHELL, ...args];
+
+const END_WITH_INPUT = `exec 3<&0
+"$@" </dev/null 3<&- &
+child=$!
+{ read -r line <&3; kill "$child"; } >/dev/null 2>&1 &
+wait "$child" 2>/dev/null
+code=$?
+kill $! 2>/dev/null
+exit "$code"`;
 
 /** The options of put, and the global ones, that take no value. */
 const SWITCH = /=|^--(prev-kv|ignore-\w+|debug|hex|insecure-[\w-]+)$/;

@@ -5,7 +5,7 @@ import * as path from "path";
 import type { Command } from "commander";
 
 import type { Selection } from "../../cluster/cluster";
-import { add, described } from "../../command-line";
+import { described } from "../../command-line";
 import { packageVersion } from "../../support/version";
 import { Refusal, UsageError } from "../../terminal/errors";
 import { print, quoted, log, type OutputOptions } from "../../terminal/output";

@@ -6,12 +6,12 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { Cluster, endingWithInput } from "../../../cli/cluster/cluster";
+import { Cluster } from "../../../cli/cluster/cluster";
 import { collect, type Kubectl } from "../../../cli/cluster/kubectl";
-import { readsInput } from "../../../cli/features/etcdctl/command";
+import { endingWithInput, readsInput } from "../../../cli/features/etcdctl/command";
 import { withoutCrashDetails } from "../../../cli/features/report/command";
-import { describe as describeStatus, buildStatus } from "../../../cli/features/status/status";
 import { findSecretManager } from "../../../cli/features/rotate/own-secret";
+import { describe as describeStatus, buildStatus } from "../../../cli/features/status/status";
 import { seemsConfigured } from "../../../cli/stack/location";
 import { chooseExitCode, NoCluster } from "../../../cli/terminal/errors";
 import { nextRunOf } from "../../../components/etcd-cluster/settings/values/cron";

@@ -62,7 +62,7 @@
 - id: member/writes.sh:alarms:3:true
   line: list=$(sh "$SCRIPTS_DIR/etcdctl.sh" alarm list) && printf '%s\n' "$list" | sed 's/ *$//'
   why: printf and sed write into a command substitution, and do not fail
-- id: backup/archiver.sh:main:2:true
+- id: backup/archiver.sh:main:4:true
   line: if [ $$ != 1 ]; then exec "$@"; fi
   why: a test's shell is never PID 1; the continuous backup drill runs the other branch in a pod
 - id: job/causes-file.sh:causes_file_get:3:always
