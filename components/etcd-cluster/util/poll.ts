@@ -7,7 +7,7 @@ interface Timing {
     signal?: AbortSignal;
 }
 
-/** Repeats `check` until it returns a truthy value, and returns that. Returns undefined once the limit has passed, or after an abort. */
+/** Repeats `check` until it returns neither false nor undefined. Returns that result, or undefined after the limit or an abort. */
 export async function poll<T>(
     { everyMs = 1000, limitMs = Infinity, signal }: Timing,
     check: () => Promise<T | false | undefined>,
@@ -15,8 +15,11 @@ export async function poll<T>(
     const end = performance.now() + limitMs;
     while (!signal?.aborted) {
         const result = await check();
-        if (result || performance.now() >= end) {
-            return result || undefined;
+        if (result !== false && result !== undefined) {
+            return result;
+        }
+        if (performance.now() >= end) {
+            break;
         }
         await sleep(everyMs);
     }
