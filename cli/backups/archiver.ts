@@ -14,6 +14,7 @@ import {
     type Query,
 } from "../../archiver/contract";
 import { SHELL, ARCHIVER_CONTAINER, millisecondsIn, pointSelector } from "../../components/etcd-cluster/for-cli";
+import { refuseOtherVersion } from "../cluster/contract-version";
 import { extractError, waitForExit } from "../cluster/kubectl";
 import { createdAt } from "../cluster/pods";
 import { findObject, type Objects, type View } from "../cluster/view";
@@ -64,6 +65,7 @@ export async function* query<Q extends Query>(
     if (!pod) {
         throw new Error(`the archiver is not running. Next: ${cluster.command("doctor")}`);
     }
+    refuseOtherVersion([findObject(view, "Pod", pod)!]);
     const command = [...(input ? [] : ["--attached"]), name, ...args];
     const child = cluster.kubectl.start(inArchiver(pod, command, ["--stdin"]), "pipe");
     const status = waitForExit(child);

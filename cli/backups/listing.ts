@@ -14,6 +14,7 @@ import {
 } from "../../components/etcd-cluster/for-cli";
 import { inheritedAnnotations } from "../cluster/annotations";
 import type { Cluster } from "../cluster/cluster";
+import { refuseOtherVersion } from "../cluster/contract-version";
 import { copyPodTemplate } from "../cluster/job-template";
 import { succeeding } from "../cluster/kubectl";
 import { findPodFailure, pollJob } from "../cluster/pods";
@@ -34,6 +35,7 @@ export async function readListing(cluster: Cluster, query: ListingQuery, limits 
             `Job ${cluster.names.backupList} does not exist. Set backup to the store that you want to list, then run pulumi up. If backup is set, the Job was deleted, so run ${REFRESHING_UPDATE}. See docs/backups.md, 'Enable backups'.`,
         );
     }
+    refuseOtherVersion([template]);
     // With the template's name as its prefix, the Job's name could exceed the 63 characters of a label.
     const name = `${cluster.name}-list-${Date.now().toString(36)}`;
     const interrupted = new AbortController();

@@ -44,7 +44,7 @@ export type Call = { [Name in keyof EntryPoints]: [Name, ...EntryPoints[Name]] }
 
 /** The image has no shell of its own. */
 export const SHELL = "/toolbox/sh";
-/** Takes the arguments of etcdctl, and logs in as root. Users run it too, and the pods of every version have it. */
+/** Takes the arguments of etcdctl, and logs in as root. Users run it too, and so do the commands that work with any version. */
 export const ETCDCTL = "/scripts/etcdctl.sh";
 
 /** The shell's arguments for a call. */

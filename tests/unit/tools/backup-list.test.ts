@@ -8,7 +8,7 @@ import type { Kubectl } from "../../../cli/cluster/kubectl";
 import { findBackup } from "../../../cli/features/restore/restore";
 import { parseListing } from "../../../components/etcd-cluster/for-cli";
 import type { Outcome } from "../../../tools/support/run";
-import { view } from "../../support/unit/cli-view";
+import { OWN_VERSION, view } from "../../support/unit/cli-view";
 
 const UID = "0b2c0000-0000-4000-8000-000000000000";
 const stem = (day: number, revision: number) => `202611${day}T030405Z-${revision}-${UID}`;
@@ -75,10 +75,16 @@ describe("the table of backups", () => {
 describe("the Job that lists the backups", () => {
     const TEMPLATE = {
         metadata: { labels: { app: "etcd-backup" } },
-        template: { metadata: { labels: { app: "etcd-backup" } }, spec: { restartPolicy: "Never" } },
+        template: {
+            metadata: { labels: { app: "etcd-backup" }, annotations: OWN_VERSION },
+            spec: { restartPolicy: "Never" },
+        },
     };
     const labels = { app: "etcd-backup", "job-name": "db-backup-list", "batch.kubernetes.io/controller-uid": "1" };
-    const JOB = { metadata: TEMPLATE.metadata, spec: { template: { ...TEMPLATE.template, metadata: { labels } } } };
+    const JOB = {
+        metadata: TEMPLATE.metadata,
+        spec: { template: { ...TEMPLATE.template, metadata: { labels, annotations: OWN_VERSION } } },
+    };
     const ok = (output: object | string = ""): Outcome => ({
         status: 0,
         stdout: typeof output === "string" ? output : JSON.stringify(output),
@@ -212,7 +218,10 @@ describe("the Job that lists the backups", () => {
 describe("the backup to restore", () => {
     /** Returns the variables that the Job got, and the backup's name or the refusal. */
     async function find(selector: string, log: string): Promise<[string, string]> {
-        const template = { spec: { containers: [{ name: "list-backups", env: [] }] } };
+        const template = {
+            metadata: { annotations: OWN_VERSION },
+            spec: { containers: [{ name: "list-backups", env: [] }] },
+        };
         const pods = { items: [{ metadata: { name: "pod" }, status: { phase: "Succeeded" } }] };
         let env: { value: string }[] = [];
         const run: Kubectl["run"] = async ([verb, kind], { input } = {}) => {
