@@ -24,7 +24,7 @@ module.exports = {
         forbid("no-cycle-between-files", {}, { circular: true }),
         { ...forbid("no-cycle-between-directories", {}, { circular: true }), scope: "folder" },
 
-        ...layers("", [["tests"], ["tools"], ["cli"], ["stacks"], ["components"], ["archiver"]]),
+        ...layers("", [["tests"], ["tools"], ["cli"], ["stacks"], ["components"], ["archiver"], ["etcd-client"]]),
         ...layers(COMPONENT, [
             ["index", "for-cli", "for-stacks"],
             ["cluster"],
@@ -55,7 +55,8 @@ module.exports = {
             ["command-line", "diagnosis"],
             ["backups", "stack"],
             ["cluster"],
-            ["terminal", "support"],
+            ["support"],
+            ["terminal"],
         ]),
         ...layers("archiver/", [
             ["main"],
@@ -64,11 +65,16 @@ module.exports = {
             ["replay"],
             ["contents"],
             ["store", "etcd", "facts"],
-            ["catalogue", "protocol", "support", "frames"],
+            ["contract"],
+            ["catalogue", "support"],
         ]),
 
         forbid("cli-uses-its-entry-point", { path: "^cli/" }, { path: `^${COMPONENT}(?!for-cli\\.ts)` }),
-        forbid("cli-uses-the-archivers-contract", { path: "^cli/" }, { path: "^archiver/(?!contract\\.ts)" }),
+        forbid(
+            "archiver-is-known-by-its-contract",
+            { path: "^(cli|components|stacks)/" },
+            { path: "^archiver/(?!contract\\.ts)" },
+        ),
         // The files of stacks/ that the command loads must not load the SDK, so they use the command's entry point.
         forbid("stacks-use-an-entry-point", { path: "^stacks/" }, { path: `^${COMPONENT}(?!for-(stacks|cli)\\.ts)` }),
         forbid(

@@ -8,7 +8,7 @@ export const SCRIPTS = process.env.SCRIPTS_UNDER_TEST ?? SHIPPED;
 /** The relative paths of the scripts and data tables in a directory, in the order in which they are shipped. */
 export function shippedNames(directory = SCRIPTS): string[] {
     const names = fs.readdirSync(directory, { recursive: true, encoding: "utf8" });
-    return names.filter((name) => /\.(sh|txt)$/.test(name)).sort();
+    return names.filter((name) => name.endsWith(".sh")).sort();
 }
 
 export const scriptNames = (directory = SCRIPTS): string[] =>
