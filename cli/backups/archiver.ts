@@ -13,7 +13,7 @@ import {
     type Queries,
     type Query,
 } from "../../archiver/contract";
-import { SHELL, ARCHIVER_CONTAINER, millisecondsIn, pointSelector } from "../../components/etcd-cluster/for-cli";
+import { SHELL, ARCHIVER_CONTAINER, millisecondsAgo, pointSelector } from "../../components/etcd-cluster/for-cli";
 import { refuseOtherVersion } from "../cluster/contract-version";
 import { extractError, waitForExit } from "../cluster/kubectl";
 import { createdAt } from "../cluster/pods";
@@ -105,10 +105,10 @@ export const recordedClusterId = ({ state }: View): string =>
 export const previousClusterIds = ({ state }: View): string[] =>
     state?.["previous-cluster-ids"]?.match(/[0-9a-f]+/g) ?? [];
 
-/** Converts `10m`, `-10m`, `10 minutes ago` or `an hour ago` into a selector that the archiver resolves on its own clock. */
+/** Converts a duration before now into a selector that the archiver resolves on its own clock. */
 export function relativeSelector(text: string): string | undefined {
-    const duration = text.replace(/^(now ?)?- ?| +ago$/i, "").replace(/^an? /i, "1 ");
-    return millisecondsIn(duration) > 0 ? `-${millisecondsIn(duration)}` : /^now$/i.test(text) ? "latest" : undefined;
+    const ago = millisecondsAgo(text);
+    return ago > 0 ? `-${ago}` : /^now$/i.test(text) ? "latest" : undefined;
 }
 
 /** Resolves a time before now, or a value of `recoverSnapshot` with or without `archive:`, to a point in the archive. */

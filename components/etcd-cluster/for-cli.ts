@@ -15,7 +15,7 @@ export { formatMi, largestQuota, memoryFor, volumeSizeFor } from "./settings/for
 export { DEFAULT_IMAGES, ETCD_REPOSITORY, FORMAT_5_IMAGES } from "./settings/formats/default-images";
 export { flagConflicts, flagProblem, requiresTls } from "./settings/formats/flags";
 export { confirmationCommand, deletionArguments, keepCommand } from "./settings/formats/kept-volumes";
-export { pointSelector } from "./settings/formats/recovery-points";
+export { backupSelector, pointSelector } from "./settings/formats/recovery-points";
 export { withDefaultResources } from "./settings/formats/resources";
 export { confirmationOf, type StorageTarget } from "./settings/formats/storage-target";
 export { TESTED_VERSIONS, versionOfImage } from "./settings/formats/versions";
@@ -28,7 +28,7 @@ export { EtcdTls, EtcdTlsStage } from "./settings/types/tls";
 export { normalized } from "./settings/validation/normalize";
 export { problemsOf } from "./settings/validation/validate";
 export { nextRunOf } from "./settings/values/cron";
-export { millisecondsIn } from "./settings/values/durations";
+export { millisecondsAgo, millisecondsIn } from "./settings/values/durations";
 export { formatProblem } from "./settings/values/problem";
 export { canonicalSize, parseQuantity } from "./settings/values/quantity";
 export { choice, folded, size } from "./settings/values/scalar-spelling";

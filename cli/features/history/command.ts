@@ -2,7 +2,7 @@
 import { InvalidArgumentError, type Command } from "commander";
 
 import type { KeyChange } from "../../../archiver/contract";
-import { millisecondsIn } from "../../../components/etcd-cluster/for-cli";
+import { millisecondsAgo } from "../../../components/etcd-cluster/for-cli";
 import { previousClusterIds, recordedClusterId, query } from "../../backups/archiver";
 import { base64, shown } from "../../backups/key-text";
 import type { Cluster } from "../../cluster/cluster";
@@ -32,10 +32,10 @@ function clusterId(text: string): string {
 }
 
 function duration(text: string): number {
-    if (Number.isNaN(millisecondsIn(text.trim()))) {
+    if (Number.isNaN(millisecondsAgo(text.trim()))) {
         throw new InvalidArgumentError("Use a duration such as 30m, 2h or 1d.");
     }
-    return millisecondsIn(text.trim());
+    return millisecondsAgo(text.trim());
 }
 
 /** `since` is in milliseconds before now. */

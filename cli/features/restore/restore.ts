@@ -2,8 +2,8 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { formatStamp, parseBackupName } from "../../../archiver/contract";
-import { UPLOADED, type ListedBackup } from "../../../components/etcd-cluster/for-cli";
+import { parseBackupName } from "../../../archiver/contract";
+import { backupSelector, UPLOADED, type ListedBackup } from "../../../components/etcd-cluster/for-cli";
 import { previousClusterIds, recordedClusterId, describePoint, resolvePoint } from "../../backups/archiver";
 import { readListing } from "../../backups/listing";
 import { checkSnapshot, upload } from "../../backups/snapshot-file";
@@ -136,20 +136,19 @@ export async function findBackup(view: View, text: string): Promise<ListedBackup
     const invalid = new UsageError(
         `backup:${text} is neither latest, nor a time with its zone such as 2026-11-27T03:00:00Z, nor a backup's name. ${list}`,
     );
-    const time = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) : NaN;
-    const name = parseBackupName(text);
-    if (!name && text !== "latest" && Number.isNaN(time)) {
+    const selector = backupSelector(text.trim());
+    if (selector === undefined) {
         throw invalid;
     }
     const { backups, ambiguous } = await readListing(view.cluster, {
-        BACKUP_SELECTOR: name ?? (text === "latest" ? text : formatStamp(time)),
+        BACKUP_SELECTOR: selector,
         CLUSTER_ID: recordedClusterId(view),
         PREVIOUS_CLUSTER_IDS: previousClusterIds(view).join(" "),
     });
     if (backups[0]) {
         return backups[0];
     }
-    if (name) {
+    if (parseBackupName(selector)) {
         throw invalid;
     }
     throw new Refusal(

@@ -160,6 +160,18 @@ describe("the restore settings", () => {
         assert.equal(requestedBackup(`backup:${BACKUP_NAME}.enc.gz`), undefined);
     });
 
+    it("select a backup by every spelling of a time that selects a point, and by no day that does not exist", () => {
+        for (const time of [
+            "2027-01-05 23:00:00Z",
+            "2027-01-05t23:00z",
+            "2027-01-06T00:00:00+0100",
+            "2027-01-06T00:00+01:00",
+        ]) {
+            assert.equal(requestedBackup(`backup:${time}`), "20270105T230000Z", time);
+        }
+        assert.equal(requestedBackup("backup:2027-02-30T00:00Z"), undefined);
+    });
+
     it("accept confirmRollback only as a backup's name and a cluster ID", () => {
         assert.deepEqual(messages(rollback), []);
         assert.match(

@@ -24,11 +24,11 @@ export const RECOVERY = {
         plain: "decides whether the restore Job is created",
         check: (value) => isFileName(value) || (typeof value === "string" && isInStore(value)),
         allowed:
-            "backup:latest, backup:NAME, backup:TIME in UTC such as backup:2026-11-27T03:00:00Z, archive:latest, archive:TIME, archive:REVISION, archive:NAME, or the name of a file in the volume's root directory (1 to 128 characters of A-Z a-z 0-9 . _ -)",
+            "backup:latest, backup:NAME, backup:TIME with its zone such as backup:2026-11-27T03:00:00Z, archive:latest, archive:TIME, archive:REVISION, archive:NAME, or the name of a file in the volume's root directory (1 to 128 characters of A-Z a-z 0-9 . _ -)",
         description:
             "With `recoverFrom`, restore a backup (`backup:latest`, `backup:TIME`, `backup:NAME`), a point of the [continuous backups](docs/continuous-backups.md) (`archive:latest`, `archive:TIME`, `archive:REVISION`, `archive:NAME`) or a snapshot file on that member's volume instead of using its data. Unset it together with `recoverFrom`",
         details:
-            "`backup:latest` is the newest verified backup, and `backup:2026-11-27T03:00:00Z` the newest at or before that UTC time. A file must be in the volume's root directory",
+            "`backup:latest` is the newest verified backup, and `backup:2026-11-27T03:00:00Z` the newest at or before that time. A file must be in the volume's root directory",
         examples: ["snapshot.db"],
         needs: { recoverFrom: 0 },
         change: "requests a new recovery",

@@ -26,6 +26,10 @@ export function millisecondsIn(given: string): number {
     return parts.length > 0 && parts.map(([part]) => part).join("") === given ? Math.round(total) : NaN;
 }
 
+/** Parses `10m`, `-10m`, `now-10m`, `10 minutes ago` or `an hour ago`. NaN if the text is none of them. */
+export const millisecondsAgo = (text: string): number =>
+    millisecondsIn(text.replace(/^(now ?)?- ?| +ago$/i, "").replace(/^an? /i, "1 "));
+
 /** The duration in the largest of Go's units that divides it. */
 export const duration = rewritten((given) => {
     const total = millisecondsIn(given);
