@@ -81,10 +81,19 @@ export async function* query<Q extends Query>(
         }
     });
     let isComplete = false;
-    for await (const line of createInterface({ input: child.stdout! })) {
-        isComplete = line === END;
-        if (!isComplete) {
-            yield JSON.parse(line) as Queries[Q]["result"];
+    let hasReadAll = false;
+    try {
+        for await (const line of createInterface({ input: child.stdout! })) {
+            isComplete = line === END;
+            if (!isComplete) {
+                yield JSON.parse(line) as Queries[Q]["result"];
+            }
+        }
+        hasReadAll = true;
+    } finally {
+        // If the caller has failed, kubectl would wait for a reader forever, and keep this process alive.
+        if (!hasReadAll) {
+            child.kill();
         }
     }
     const code = await status;

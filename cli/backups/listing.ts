@@ -18,13 +18,12 @@ import { refuseOtherVersion } from "../cluster/contract-version";
 import { copyPodTemplate } from "../cluster/job-template";
 import { succeeding } from "../cluster/kubectl";
 import { findPodFailure, pollJob } from "../cluster/pods";
+import { STOP_SIGNALS } from "../support/signals";
 import { formatAge, log, logOnce } from "../terminal/output";
 
 /** In milliseconds: how long the pod may take to start and to finish, and the time between polls. */
 const LIMITS = { start: 180_000, finish: 900_000, poll: 1000 };
 type Limits = typeof LIMITS;
-
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Runs list.sh in a Job and returns its answer. Deletes the Job afterwards, even after a failure or Ctrl-C. */
 export async function readListing(cluster: Cluster, query: ListingQuery, limits = LIMITS): Promise<BackupListing> {
@@ -40,7 +39,7 @@ export async function readListing(cluster: Cluster, query: ListingQuery, limits 
     const name = `${cluster.name}-list-${Date.now().toString(36)}`;
     const interrupted = new AbortController();
     const interrupt = () => interrupted.abort();
-    SIGNALS.forEach((signal) => process.on(signal, interrupt));
+    STOP_SIGNALS.forEach((signal) => process.on(signal, interrupt));
     try {
         const input = JSON.stringify(buildListingJob(name, template, query, limits));
         await succeeding(kubectl.run(["create", "--filename", "-"], { input }), `create Job ${name}`);
@@ -53,7 +52,7 @@ export async function readListing(cluster: Cluster, query: ListingQuery, limits 
         if (status !== 0) {
             log(`warning: cannot delete Job ${name}. If it exists, it expires by itself: ${stderr.trim()}`);
         }
-        SIGNALS.forEach((signal) => process.removeListener(signal, interrupt));
+        STOP_SIGNALS.forEach((signal) => process.removeListener(signal, interrupt));
     }
 }
 

@@ -1,4 +1,5 @@
 /** Checks and uploads snapshot files. A stream through the API server can end early without an error, so hashes are compared. */
+import type { ChildProcess } from "child_process";
 import { createHash } from "crypto";
 import * as fs from "fs";
 
@@ -35,23 +36,14 @@ export async function upload(
     }
     log(`- uploading ${formatSize(size)} to ${name}`);
     const descriptor = fs.openSync(file, "r");
-    await transfer(
-        cluster,
-        callArguments(name, ["upload", "receive"], ["--stdin"]),
-        [descriptor, "ignore"],
-        () => "still uploading",
-    ).finally(() => fs.closeSync(descriptor));
+    const receive = callArguments(name, ["upload", "receive"], ["--stdin"]);
+    const child = cluster.kubectl.start(receive, [descriptor, "ignore", "pipe"]);
+    await awaitTransfer(child, () => "still uploading").finally(() => fs.closeSync(descriptor));
     const accepted = cluster.call(name, ["upload", "accept", nameOnVolume, sha256], { seconds: 1800 });
     return (await succeeding(accepted, `upload ${file}`)).trim();
 }
 
-export async function transfer(
-    cluster: Cluster,
-    args: string[],
-    stdio: (number | "ignore")[],
-    progress: () => string,
-): Promise<void> {
-    const child = cluster.kubectl.start(args, [...stdio, "pipe"]);
+export async function awaitTransfer(child: ChildProcess, progress: () => string): Promise<void> {
     let stderr = "";
     child.stderr!.on("data", (data: Buffer) => (stderr += data));
     const timer = setInterval(() => log(`  ${progress()}`), PROGRESS_MS);

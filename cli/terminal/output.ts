@@ -1,4 +1,5 @@
 /** Results go to standard output, and progress to standard error. */
+import { once } from "events";
 
 export interface OutputOptions {
     output?: "text" | "json";
@@ -10,6 +11,19 @@ export function log(line: string): void {
 
 export function print({ output }: OutputOptions, value: unknown, text: string): void {
     process.stdout.write(`${output === "json" ? JSON.stringify(value, undefined, 2) : text.trimEnd()}\n`);
+}
+
+/** Prints each item as it arrives, because all of them together may not fit in memory. */
+export async function printJsonArray(items: AsyncIterable<unknown>): Promise<void> {
+    let separator = "[";
+    for await (const item of items) {
+        const lines = `${separator}\n${JSON.stringify(item, undefined, 2)}`;
+        if (!process.stdout.write(lines.replaceAll("\n", "\n  "))) {
+            await once(process.stdout, "drain");
+        }
+        separator = ",";
+    }
+    process.stdout.write(separator === "[" ? "[]\n" : "\n]\n");
 }
 
 /** Returns a function that logs each line only the first time. */

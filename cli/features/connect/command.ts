@@ -11,6 +11,7 @@ import { Forward } from "../../cluster/forward";
 import { waitForExit, succeeding } from "../../cluster/kubectl";
 import { readViewOfAnyVersion, memberVariable } from "../../cluster/view";
 import { add } from "../../command-line";
+import { STOP_SIGNALS } from "../../support/signals";
 import { EXIT } from "../../terminal/errors";
 import { print, quoted, log, type OutputOptions } from "../../terminal/output";
 import { bestMember } from "../etcdctl/command";
@@ -18,8 +19,6 @@ import { bestMember } from "../etcdctl/command";
 const READ_LOGIN = `. /scripts/lib/env.sh
 printf '%s\\n%s\\n' "$SCHEME" "$(cat "$PASSWORD_FILE")"
 [ -z "$TLS_DIR" ] || cat "$TLS_CA"`;
-
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 export function addConnect(program: Command): void {
     add(
@@ -65,7 +64,7 @@ async function connect(
             forward.stop();
         }
     };
-    SIGNALS.forEach((signal) => process.on(signal, stop));
+    STOP_SIGNALS.forEach((signal) => process.on(signal, stop));
     try {
         const caFile = path.join(directory, "ca.crt");
         fs.writeFileSync(caFile, ca.join("\n"));

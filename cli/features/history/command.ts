@@ -1,4 +1,6 @@
 /** `history`: a key's changes, from the continuous backups. */
+import { Readable } from "stream";
+
 import { InvalidArgumentError, type Command } from "commander";
 
 import type { KeyChange } from "../../../archiver/contract";
@@ -9,7 +11,7 @@ import type { Cluster } from "../../cluster/cluster";
 import { readView } from "../../cluster/view";
 import { add } from "../../command-line";
 import { EXIT } from "../../terminal/errors";
-import { print, log, table, type OutputOptions } from "../../terminal/output";
+import { printJsonArray, print, log, table, type OutputOptions } from "../../terminal/output";
 
 export function addHistory(program: Command): void {
     add(
@@ -48,20 +50,18 @@ async function history(
     const since = options.since === undefined ? 0 : Date.now() - options.since;
     const id = options.clusterId ?? recordedClusterId(view);
     const previousIds = options.clusterId === undefined ? previousClusterIds(view) : [];
-    const changes: KeyChange[] = [];
-    for (const each of [id, ...previousIds].reverse()) {
-        for await (const change of query(view, "history", [base64(key), each, String(since)])) {
-            changes.push(change);
+    async function* changes(): AsyncGenerator<KeyChange> {
+        for (const each of [id, ...previousIds].reverse()) {
+            yield* query(view, "history", [base64(key), each, String(since)]);
         }
     }
-    const rows = changes.map(({ time, revision, value, lease }) => [
-        new Date(time).toISOString(),
-        String(revision),
-        value === undefined ? "delete" : lease ? "put with lease" : "put",
-        shown(value ?? ""),
-    ]);
-    if (changes.length > 0 || options.output === "json") {
-        print(options, changes, table([["TIME", "REVISION", "CHANGE", "VALUE"], ...rows]));
+    if (options.output === "json") {
+        await printJsonArray(changes());
+        return EXIT.ok;
+    }
+    const rows = await Readable.from(changes(), { highWaterMark: 1 }).map(formatRow).toArray();
+    if (rows.length > 0) {
+        print(options, undefined, table([["TIME", "REVISION", "CHANGE", "VALUE"], ...(rows as string[][])]));
     } else {
         log(
             `- no change of exactly this key was found in cluster ${id}. For the time before a restore, pass the earlier --cluster-id from: ${cluster.command("backup list")}`,
@@ -69,3 +69,10 @@ async function history(
     }
     return EXIT.ok;
 }
+
+const formatRow = ({ time, revision, value, lease }: KeyChange): string[] => [
+    new Date(time).toISOString(),
+    String(revision),
+    value === undefined ? "delete" : lease ? "put with lease" : "put",
+    shown(value ?? ""),
+];

@@ -13,6 +13,7 @@ import { base64, shown } from "../../backups/key-text";
 import type { Cluster } from "../../cluster/cluster";
 import { byQuorum, cannotSee } from "../../cluster/evidence";
 import { largestDbSize, quotaBytes, readView, type View } from "../../cluster/view";
+import { removingAfterwards } from "../../support/local-file";
 import { EXIT, Refusal } from "../../terminal/errors";
 import { print, quoted, log, formatSize } from "../../terminal/output";
 import { carryOut, type Plan, type SafetyOptions } from "../../terminal/plan";
@@ -41,7 +42,7 @@ export async function restorePrefix(
     const unfinished = `${cluster.name}-unfinished-${id.slice(0, 8)}.jsonl`;
     const resumes = fs.existsSync(unfinished);
     const file = resumes ? unfinished : `${unfinished}.part`;
-    try {
+    return removingAfterwards(`${unfinished}.part`, async () => {
         const { source, heading } = resumes
             ? {
                   source: file,
@@ -82,10 +83,8 @@ export async function restorePrefix(
         };
         const steps = [{ action: "restore" as const, source, clusterId: recordedClusterId(view) }];
         const restoration: Plan = { text: [...lines, warning], steps, risks: ["data-loss"] };
-        return await carryOut(cluster, options, restoration, apply, unwritten);
-    } finally {
-        fs.rmSync(`${unfinished}.part`, { force: true });
-    }
+        return carryOut(cluster, options, restoration, apply, unwritten);
+    });
 }
 
 async function saveComparison(

@@ -1,5 +1,4 @@
 /** `restore`: replaces the cluster's data with a backup, a point of the continuous backups, or a snapshot file. */
-import * as fs from "fs";
 import * as path from "path";
 
 import { parseBackupName } from "../../../archiver/contract";
@@ -38,12 +37,7 @@ export function restore(cluster: Cluster, options: RestoreOptions, given?: strin
     if (prefix === undefined) {
         return restoreAll(cluster, options, source);
     }
-    if (
-        prefix === "" ||
-        !(source.startsWith(FROM_ARCHIVE) || fs.existsSync(source)) ||
-        member !== undefined ||
-        replace
-    ) {
+    if (prefix === "" || source.startsWith(FROM_BACKUP) || member !== undefined || replace) {
         throw new UsageError(
             "--prefix needs a prefix that is not empty, and --to or the file of an earlier run. It takes neither --member nor --replace.",
         );

@@ -1,13 +1,14 @@
 /** `snapshot save`. It must work with pods of any contract version, so it sends its own scripts. */
 import * as fs from "fs";
+import { pipeline } from "stream/promises";
 
 import { ETCDCTL, RESERVE_BYTES } from "../../../components/etcd-cluster/for-cli";
-import { checkSnapshot, transfer } from "../../backups/snapshot-file";
+import { awaitTransfer, checkSnapshot } from "../../backups/snapshot-file";
 import { execArguments, type Cluster } from "../../cluster/cluster";
 import { mayBeServing } from "../../cluster/evidence";
 import { succeeding } from "../../cluster/kubectl";
 import { isUnasked, readViewOfAnyVersion, memberAt, type Member, type View } from "../../cluster/view";
-import { refuseToReplace, type OverwriteOptions } from "../../support/local-file";
+import { removingAfterwards, refuseToReplace, type OverwriteOptions } from "../../support/local-file";
 import { EXIT, Refusal } from "../../terminal/errors";
 import { print, quoted, log, formatSize, type OutputOptions } from "../../terminal/output";
 
@@ -46,29 +47,30 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
     const part = `${file}.part`;
     // A concurrent run may still write to the old one, which must not become the saved file.
     fs.rmSync(part, { force: true });
-    const descriptor = fs.openSync(part, "wx", 0o600);
-    try {
-        log(
-            isCopy
-                ? `- copying the database of ${name}. It lacks the writes that are only in its WAL`
-                : `- saving ${formatSize(dbBytes)} from ${name}`,
-        );
-        await transfer(
-            cluster,
-            execArguments(name, ["-c", isCopy ? COPY : SAVE]),
-            ["ignore", descriptor],
-            () => `${formatSize(fs.fstatSync(descriptor).size)} received`,
-        );
-        fs.fsyncSync(descriptor);
+    log(
+        isCopy
+            ? `- copying the database of ${name}. It lacks the writes that are only in its WAL`
+            : `- saving ${formatSize(dbBytes)} from ${name}`,
+    );
+    return removingAfterwards(part, async () => {
+        await download(cluster, execArguments(name, ["-c", isCopy ? COPY : SAVE]), part);
         const saved = await checkSnapshot(part);
         refuseToReplace(file, options);
         fs.renameSync(part, file);
         print(options, { file, ...saved }, `saved ${file}: ${formatSize(saved.size)}, SHA-256 ${saved.sha256}`);
         return EXIT.ok;
-    } finally {
-        fs.closeSync(descriptor);
-        fs.rmSync(part, { force: true });
-    }
+    });
+}
+
+/** kubectl ignores a failed write, as on a full disk, so this process writes the file. */
+async function download(cluster: Cluster, args: string[], file: string): Promise<void> {
+    const output = fs.createWriteStream(file, { fd: fs.openSync(file, "wx", 0o600), flush: true });
+    const child = cluster.kubectl.start(args, ["ignore", "pipe", "pipe"]);
+    const written = pipeline(child.stdout!, output).catch((error: Error) => {
+        child.kill();
+        throw new Error(`cannot write ${file}: ${error.message}`);
+    });
+    await Promise.all([written, awaitTransfer(child, () => `${formatSize(output.bytesWritten)} received`)]);
 }
 
 /** Prefers a follower, to spare the leader. */

@@ -1,4 +1,4 @@
-// The command, with a stubbed kubectl: it replaces no local file unasked, and refuses arguments that Node.js cannot decode.
+// The command, with a stubbed kubectl: it replaces no local file unasked, copes with a full disk, and refuses arguments that Node.js cannot decode.
 import assert from "node:assert/strict";
 import { spawnSync, type SpawnSyncReturns } from "child_process";
 import { createHash } from "crypto";
@@ -6,6 +6,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { CHECKOUT } from "../../../tools/support/paths";
+import { OWN_VERSION } from "../../support/unit/cli-view";
 import { useMachine } from "../../support/unit/machine";
 
 const COMMAND = path.join(process.env.PROGRAM_UNDER_TEST ?? CHECKOUT, "cli/bin/etcd-cluster");
@@ -13,12 +14,17 @@ const PAGE = Buffer.alloc(512, "new");
 const SNAPSHOT = Buffer.concat([PAGE, createHash("sha256").update(PAGE).digest()]);
 const POD = {
     kind: "Pod",
-    metadata: { name: "db-0" },
+    metadata: { name: "db-0", annotations: OWN_VERSION },
     spec: { containers: [] },
     status: {
         conditions: [{ type: "Ready", status: "True" }],
         containerStatuses: [{ name: "etcd", state: { running: {} } }],
     },
+};
+const ARCHIVER = {
+    kind: "Pod",
+    metadata: { name: "db-archiver", annotations: OWN_VERSION },
+    status: { containerStatuses: [{ name: "archive", state: { running: {} } }] },
 };
 
 describe("etcd-cluster", function () {
@@ -26,23 +32,29 @@ describe("etcd-cluster", function () {
     const machine = useMachine();
     const read = (file: string): Buffer => fs.readFileSync(path.join(machine.home, file));
 
-    /** `download` is the shell code that stands for the snapshot's transfer. */
-    function run(words: string, download = "cat stream"): SpawnSyncReturns<string> {
+    /** `download` is the shell code that stands for the transfer from a pod. `setup` runs before the command. */
+    function run(words: string, download = "cat stream", setup = ":"): SpawnSyncReturns<string> {
         fs.writeFileSync(path.join(machine.home, "stream"), SNAPSHOT);
         machine.stub(
             "kubectl",
             `PATH=/usr/bin:/bin
             case $* in
                 *'config view'*) echo '{}' ;;
-                *saving.*) ${download} ;;
+                *saving.* | *archiver.sh*) ${download} ;;
+                *report.sh*) printf '%s\\n' 'version 1' 'time 1' 'hasQuorum yes' ;;
+                *membership.sh*) ;;
                 *'df -Pk'*) printf '%s\\n' 9000000 512 0 ;;
                 *exec*) exit 1 ;;
                 *events*) echo '{"items":[]}' ;;
-                *) echo '${JSON.stringify({ items: [POD] })}' ;;
+                *) echo '${JSON.stringify({ items: [POD, ARCHIVER] })}' ;;
             esac`,
         );
-        const line = `"$0" "$1" -n infra --name db ${words}`;
-        return spawnSync("/bin/sh", ["-c", line, process.execPath, COMMAND], { cwd: machine.home, encoding: "utf8" });
+        const line = `${setup}; exec "$0" "$1" -n infra --name db ${words}`;
+        return spawnSync("/bin/sh", ["-c", line, process.execPath, COMMAND], {
+            cwd: machine.home,
+            encoding: "utf8",
+            timeout: 90_000,
+        });
     }
 
     for (const command of ["snapshot save", "report"]) {
@@ -75,6 +87,71 @@ describe("etcd-cluster", function () {
         fs.writeSync(other, "late");
         fs.closeSync(other);
         assert.deepEqual(read("s.db"), SNAPSHOT);
+    });
+
+    const leftovers = () => fs.readdirSync(machine.home).filter((name) => name.endsWith(".part"));
+    /** Makes a write beyond 2 MB fail, as on a full disk. */
+    const SMALL_DISK = "ulimit -f 4096";
+
+    it("snapshot save names a failed write, and leaves no file", () => {
+        const { status, stderr } = run(
+            "snapshot save s.db",
+            "trap '' XFSZ; head -c 9000000 /dev/zero; true",
+            SMALL_DISK,
+        );
+        assert.match(stderr, /cannot write s.db.part: EFBIG/);
+        assert.deepEqual([status, leftovers()], [1, []]);
+    });
+
+    it("snapshot save leaves no file after Ctrl-C", () => {
+        const { signal } = run("snapshot save s.db", "cat stream; kill -INT $PPID; sleep 2");
+        assert.deepEqual([signal, leftovers()], ["SIGINT", []]);
+    });
+
+    it("snapshot save refuses a directory before the download", () => {
+        const { status, stderr } = run("snapshot save bin --overwrite");
+        assert.match(stderr, /bin is a directory/);
+        assert.deepEqual([status, machine.calls("kubectl").join().includes("saving")], [2, false]);
+    });
+
+    it("restore --prefix exits after a failed write", () => {
+        const answer = `case $* in
+            *resolve*) echo '{"name":"p","revision":1,"time":1}'; echo end ;;
+            *) exec timeout 100 yes '{"key":"L2E=","past":"${"A".repeat(4000)}"}' ;;
+        esac`;
+        const { status, stderr } = run("restore --prefix /a --to latest --yes", answer, SMALL_DISK);
+        assert.match(stderr, /EFBIG/);
+        assert.deepEqual([status, leftovers()], [1, []]);
+    });
+
+    it("restore --prefix says what is wrong with an undo file", () => {
+        machine.write("empty", "");
+        machine.write("cut", '{"key":"L2E=","past":"AAAA"}\n{"key":"L2');
+        fs.truncateSync(machine.write("endless", ""), 2 ** 30);
+        const problems = {
+            empty: "is empty",
+            cut: "is truncated",
+            missing: "does not exist",
+            endless: "is not a file that",
+        };
+        for (const [file, problem] of Object.entries(problems)) {
+            const { status, stderr } = run(`restore --prefix /a ${file} --yes`);
+            assert.deepEqual([status, stderr.includes(`${file} ${problem}`)], [2, true], stderr);
+        }
+    });
+
+    it("history lists more values than fit in its memory", () => {
+        machine.write("change", `${JSON.stringify({ revision: 2, time: 1, value: "A".repeat(2e6) })}\n`);
+        const answer = "for i in $(seq 80); do cat change; done; echo end";
+        for (const format of ["text", "json"]) {
+            const { status, stderr } = run(
+                `history /a -o ${format} >out`,
+                answer,
+                "export NODE_OPTIONS=--max-old-space-size=100",
+            );
+            assert.equal(status, 0, stderr);
+        }
+        assert.equal(JSON.parse(String(read("out"))).length, 80);
     });
 
     for (const words of ["history KEY", "restore --prefix KEY --to latest", "etcdctl -- del KEY"]) {
