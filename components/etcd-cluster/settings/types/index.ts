@@ -580,7 +580,7 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      * With `recoverFrom`, restore a backup (`backup:latest`, `backup:TIME`, `backup:NAME`), a point of the continuous
      * backups (docs/continuous-backups.md) (`archive:latest`, `archive:TIME`, `archive:REVISION`, `archive:NAME`) or a
      * snapshot file on that member's volume instead of using its data. Unset it together with `recoverFrom`.
-     * `backup:latest` is the newest verified backup, and `backup:2026-11-27T03:00:00Z` the newest at or before that UTC
+     * `backup:latest` is the newest verified backup, and `backup:2026-11-27T03:00:00Z` the newest at or before that
      * time. A file must be in the volume's root directory. Changing it requests a new recovery. It cannot be an Output,
      * because it decides whether the restore Job is created.
      * @default none
