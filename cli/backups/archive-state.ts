@@ -1,7 +1,8 @@
 /** The state of the continuous backups, for `status`, `doctor` and `backup list`. */
 import type { ArchiveStatus, ListedWindow } from "../../archiver/contract";
+import { hasOwnVersion } from "../cluster/contract-version";
 import { extractError } from "../cluster/kubectl";
-import type { ArchiveState, View } from "../cluster/view";
+import { findObject, type ArchiveState, type View } from "../cluster/view";
 import { formatAge, printable, table } from "../terminal/output";
 import { findArchiver, inArchiver, isContinuous } from "./archiver";
 
@@ -13,6 +14,9 @@ export async function readArchive(view: View): Promise<ArchiveState | undefined>
     const pod = findArchiver(view);
     if (!pod) {
         return isContinuous(view) ? { silence: "the archiver is not running" } : undefined;
+    }
+    if (!hasOwnVersion(findObject(view, "Pod", pod)!)) {
+        return { silence: "only an archiver of another version is running", isUnasked: true };
     }
     const { status, stdout, stderr } = await view.cluster.kubectl.run(inArchiver(pod, ["status"]), { seconds: 10 });
     try {

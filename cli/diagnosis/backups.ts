@@ -108,7 +108,7 @@ export function archiveFinding({ cluster, archive }: View, now: Date): Finding |
         );
         return {
             id: "archiver-down",
-            problem: `Continuous backups have stopped: ${archive.silence}.`,
+            problem: `Continuous backups ${archive.isUnasked ? "cannot be checked" : "have stopped"}: ${archive.silence}.`,
             next,
             ...shared,
         };

@@ -2,10 +2,9 @@
 import * as fs from "fs";
 import { pipeline } from "stream/promises";
 
-import { ETCDCTL, RESERVE_BYTES } from "../../../components/etcd-cluster/for-cli";
+import { METRICS_PORT, ETCDCTL, RESERVE_BYTES } from "../../../components/etcd-cluster/for-cli";
 import { awaitTransfer, checkSnapshot } from "../../backups/snapshot-file";
 import { execArguments, type Cluster } from "../../cluster/cluster";
-import { mayBeServing } from "../../cluster/evidence";
 import { succeeding } from "../../cluster/kubectl";
 import { isUnasked, readViewOfAnyVersion, memberAt, type Member, type View } from "../../cluster/view";
 import { removingAfterwards, refuseToReplace, type OverwriteOptions } from "../../support/local-file";
@@ -14,12 +13,16 @@ import { print, quoted, log, formatSize, type OutputOptions } from "../../termin
 
 type Options = OutputOptions & OverwriteOptions & { member?: number };
 
+type Inspection = Record<"isCopy" | "hasQuorum", boolean> & Record<"dbBytes" | "freeBytes", number>;
+
 const DATA_ROOT = "/var/run/etcd";
 
-/** Prints the free KiB, the database's size, and whether the volume comes from another namespace. */
+/** Prints the free KiB, the database's size, and then `copy` for a volume from another namespace, or `quorum`. */
 const INSPECT = `cd ${DATA_ROOT} && df -Pk . | awk 'NR == 2 { print $4 }'
 stat -c %s default.etcd/member/snap/db 2>/dev/null || echo 0
-grep -cs '^reason-code: held-other-namespace' /state/status || true`;
+grep -Eqs '^HELD: .* (copied from|comes from another) namespace' /state/status && echo copy && exit
+timeout 5 wget -Y off -q -O /dev/null 'http://127.0.0.1:${METRICS_PORT}/readyz?exclude=data_corruption' && echo quorum
+exit 0`;
 
 /** Streams a snapshot from the pod. Its file is unlinked first, so an interrupted download leaves nothing on the volume. */
 const SAVE = `file=${DATA_ROOT}/saving.$$.db
@@ -34,7 +37,7 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
     const view = await readViewOfAnyVersion(cluster);
     const member = options.member === undefined ? chooseSnapshotSource(view) : memberAt(view, options.member);
     const volume = member && (member.report ?? isUnasked(member)) ? await inspect(cluster, member.name) : undefined;
-    if (!member || !volume || !(mayBeServing(member) || volume.isCopy)) {
+    if (!member || !volume || !(volume.hasQuorum || volume.isCopy)) {
         throw new Refusal(`a snapshot needs a member with a quorum. Next: ${cluster.command("doctor")}`);
     }
     const { name } = member;
@@ -77,14 +80,17 @@ async function download(cluster: Cluster, args: string[], file: string): Promise
 function chooseSnapshotSource({ members }: View): Member | undefined {
     const serving = members.filter(({ report }) => report?.hasQuorum);
     const follower = serving.find(({ report }) => report?.metrics?.role === "follower");
-    return follower ?? serving[0] ?? members.find((member) => isUnasked(member) && member.isReady);
+    const unasked = members.filter(isUnasked);
+    return follower ?? serving[0] ?? unasked.find(({ isReady }) => isReady) ?? unasked[0];
 }
 
-async function inspect(
-    cluster: Cluster,
-    pod: string,
-): Promise<{ isCopy: boolean; dbBytes: number; freeBytes: number }> {
+async function inspect(cluster: Cluster, pod: string): Promise<Inspection> {
     const call = cluster.kubectl.run(execArguments(pod, ["-c", INSPECT]));
-    const [freeKiB, dbBytes, copies] = (await succeeding(call, `inspect the volume of ${pod}`)).split("\n").map(Number);
-    return { isCopy: copies! > 0, dbBytes: dbBytes!, freeBytes: freeKiB! * 1024 };
+    const [freeKiB, dbBytes, state] = (await succeeding(call, `inspect the volume of ${pod}`)).split("\n");
+    return {
+        isCopy: state === "copy",
+        hasQuorum: state === "quorum",
+        dbBytes: Number(dbBytes),
+        freeBytes: Number(freeKiB) * 1024,
+    };
 }

@@ -11,7 +11,7 @@ import { resolve } from "../../../components/etcd-cluster/settings/options/resol
 import { must } from "../../../tools/support/run";
 import { Bucket } from "../../support/bucket";
 import { backUp, loseAllVolumes } from "../../support/e2e/backups";
-import { cliOk } from "../../support/e2e/cli";
+import { cli, cliOk } from "../../support/e2e/cli";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { FORMATS, programOf } from "../../support/e2e/earlier-programs";
 import { EtcdView } from "../../support/e2e/etcd";
@@ -164,7 +164,7 @@ for (const size of SIZES) {
             await createStack(await programOf(FORMATS[5]));
             hash = isFull ? await fillQuota(view) : await seed(view, Number(size));
             await backUp(stack, "bench");
-            const { backups } = JSON.parse(await cliOk(stack, "status -o json"));
+            const { backups } = JSON.parse((await cli(stack, "status -o json")).stdout);
             print(`snapshot: ${(backups["proven-size"] / 1e6).toFixed(0)} MB`);
             source = `backup:${path.basename(backups.proven).split(".")[0]}`;
             floor = await floorOfRestore(bucket, backups.proven);

@@ -43,7 +43,7 @@ describe("etcd-cluster", function () {
                 *saving.* | *archiver.sh*) ${download} ;;
                 *report.sh*) printf '%s\\n' 'version 1' 'time 1' 'hasQuorum yes' ;;
                 *membership.sh*) ;;
-                *'df -Pk'*) printf '%s\\n' 9000000 512 0 ;;
+                *'df -Pk'*) printf '%s\\n' 9000000 512 quorum ;;
                 *exec*) exit 1 ;;
                 *events*) echo '{"items":[]}' ;;
                 *) echo '${JSON.stringify({ items: [POD, ARCHIVER] })}' ;;

@@ -13,7 +13,8 @@ import { volumeProblems } from "./chart-changes";
 import type { Migration } from "./progress";
 
 const STOP_MINUTES = 10;
-const REMOVAL_MS = 30_000;
+/** Longer than one call of kubectl may hang. */
+const REMOVAL_MS = 90_000;
 
 const readReplicas = async (migration: Migration): Promise<number> =>
     (await readBoundSource(migration))?.spec?.replicas ?? 0;
