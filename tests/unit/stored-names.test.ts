@@ -54,11 +54,20 @@ async function storedNames(args: EtcdClusterArgs) {
     };
 }
 
+const LISTS = ["resources", "labelKeys", "annotationKeys", "environmentVariables", "alerts"];
+
+/** The names of all configurations, and those that this one adds. */
+function expectedNames(configuration: string): object {
+    const parts = [STORED.all, STORED[configuration as keyof typeof STORED]] as Record<string, unknown>[];
+    const lists = LISTS.map((key) => [key, sortedSet(parts.flatMap((part) => (part[key] as string[]) ?? []))]);
+    return Object.assign({}, ...parts, Object.fromEntries(lists));
+}
+
 describe("stored names", () => {
     for (const [name, args] of Object.entries(CONFIGURATIONS)) {
         it(`are unchanged in the "${name}" configuration`, async () => {
             const actual = await storedNames(args);
-            assert.deepEqual(actual, STORED[name as keyof typeof STORED]);
+            assert.deepEqual(actual, expectedNames(name));
         });
     }
 
