@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import * as path from "path";
 
+import type { V1Pod } from "@kubernetes/client-node";
+
 import { CONTRACT } from "../../../components/etcd-cluster/contract/version";
 import { cli, cliOk, diagnosed } from "../../support/e2e/cli";
 import { hashOfData, seed } from "../../support/e2e/data";
@@ -34,14 +36,10 @@ async function assertOnlyReadingCommandsWork(stack: EtcdStack): Promise<void> {
     }
 }
 
-/** The ordinals of the Ready pods that have this checkout's version. */
-async function upgradedOrdinals(stack: EtcdStack): Promise<number[]> {
-    const { items } = JSON.parse(await stack.kubectl("get", "pods", "-l", "app=etcd", "-o", "json"));
-    return [0, 1, 2].filter((ordinal) => {
-        const pod = items.find(({ metadata }: any) => metadata.name === `${stack.name}-${ordinal}`);
-        return pod?.metadata.annotations[CONTRACT] && pod.status.containerStatuses?.[0].ready;
-    });
-}
+const readPods = async (stack: EtcdStack): Promise<V1Pod[]> =>
+    JSON.parse(await stack.kubectl("get", "pods", "-l", "app=etcd", "-o", "json")).items;
+
+const isNew = ({ metadata }: V1Pod) => CONTRACT in metadata!.annotations!;
 
 /** Runs `prepare` on a stack of format 7, loses all volumes but that of the member it returns, and follows the refusal. */
 const recoversWithConfigKeys = (prepare: (stack: EtcdStack) => Promise<number>) =>
@@ -73,15 +71,14 @@ describe("a cluster of another contract version", () => {
 
     it("recovers from an old pod if it loses its quorum halfway through the upgrade", () =>
         recoversWithConfigKeys(async (stack) => {
+            const hasNewPod = async () =>
+                (await readPods(stack)).some((pod) => isNew(pod) && pod.status?.containerStatuses?.[0]?.ready);
             await stack.upUntil(async () => {
-                await waitFor("a new pod", async () => (await upgradedOrdinals(stack)).length > 0, { limit: 600 });
+                await waitFor("a new pod", hasNewPod, { limit: 600 });
                 await stack.kubectl("delete", "job", `${stack.name}-rollout`, "--cascade=foreground");
             });
             await typed(stack, "pulumi cancel --yes\n");
-            const old = await stack.kubectl("get", "pods", "-l", "app=etcd", "-o", "json");
-            const { metadata } = JSON.parse(old).items.find(
-                ({ metadata }: any) => !metadata.annotations[CONTRACT] && !metadata.deletionTimestamp,
-            );
-            return Number(metadata.name.at(-1));
+            const old = (await readPods(stack)).find((pod) => !isNew(pod) && !pod.metadata!.deletionTimestamp)!;
+            return Number(old.metadata!.name!.at(-1));
         }));
 });
