@@ -7,7 +7,7 @@ import { UPLOADED, RESERVE_BYTES, type UploadName } from "../../components/etcd-
 import { callArguments, type Cluster } from "../cluster/cluster";
 import { extractError, waitForExit, succeeding } from "../cluster/kubectl";
 import type { Member } from "../cluster/view";
-import { Refusal, UsageError } from "../terminal/errors";
+import { Refusal } from "../terminal/errors";
 import { log, formatSize } from "../terminal/output";
 
 const HASH_BYTES = 32;
@@ -40,7 +40,7 @@ export async function upload(
     const child = cluster.kubectl.start(receive, [descriptor, "ignore", "pipe"]);
     await awaitTransfer(child, () => "still uploading").finally(() => fs.closeSync(descriptor));
     const accepted = cluster.call(name, ["upload", "accept", nameOnVolume, sha256], { seconds: 1800 });
-    return (await succeeding(accepted, `upload ${file}`)).trim();
+    return (await succeeding(accepted, "upload the snapshot")).trim();
 }
 
 export async function awaitTransfer(child: ChildProcess, progress: () => string): Promise<void> {
@@ -53,14 +53,10 @@ export async function awaitTransfer(child: ChildProcess, progress: () => string)
 }
 
 /** A snapshot ends with the SHA-256 of its content. Throws unless that matches. */
-export async function checkSnapshot(file: string): Promise<Snapshot> {
-    const stats = fs.statSync(file, { throwIfNoEntry: false });
-    if (!stats?.isFile()) {
-        throw new UsageError(`${file} is not a file`);
-    }
-    const { size } = stats;
+export async function checkSnapshot(file: string, shownName = file): Promise<Snapshot> {
+    const { size } = fs.statSync(file);
     if (size <= HASH_BYTES || size % 512 !== HASH_BYTES) {
-        throw new Refusal(`${file} has no hash at its end: it is truncated, compressed, or not an etcd snapshot.`);
+        throw new Refusal(`${shownName} has no hash at its end: it is truncated, or not an etcd snapshot.`);
     }
     const hash = createHash("sha256");
     for await (const chunk of fs.createReadStream(file, { end: size - HASH_BYTES - 1 })) {
@@ -68,7 +64,7 @@ export async function checkSnapshot(file: string): Promise<Snapshot> {
     }
     const stored = Buffer.concat(await fs.createReadStream(file, { start: size - HASH_BYTES }).toArray());
     if (!hash.copy().digest().equals(stored)) {
-        throw new Refusal(`${file} is damaged: its content does not match its hash.`);
+        throw new Refusal(`${shownName} is damaged: its content does not match its hash.`);
     }
     return { size, sha256: hash.update(stored).digest("hex") };
 }

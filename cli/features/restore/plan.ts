@@ -1,4 +1,5 @@
 /** The plan of `restore`. */
+import { BARE_DATABASE } from "../../backups/snapshot-forms";
 import {
     findObject,
     hasAlarm,
@@ -28,6 +29,7 @@ export interface Source {
     name: string;
     text: string;
     isFile: boolean;
+    isBareDatabase?: boolean;
     /** In bytes. A point's size is known only after its replay. */
     size?: number;
 }
@@ -77,6 +79,7 @@ export function planRestore(
     );
     const text = [
         `This replaces all data with ${source.text}. All later writes are lost.`,
+        source.isBareDatabase && BARE_DATABASE,
         isRollback
             ? "The cluster is serving. Client writes are stopped and a safety backup is taken, and then all members restart."
             : survivor &&

@@ -5,7 +5,8 @@ import { parseBackupName } from "../../../archiver/contract";
 import { backupSelector, UPLOADED, type ListedBackup } from "../../../components/etcd-cluster/for-cli";
 import { previousClusterIds, recordedClusterId, describePoint, resolvePoint } from "../../backups/archiver";
 import { readListing } from "../../backups/listing";
-import { checkSnapshot, upload } from "../../backups/snapshot-file";
+import { upload } from "../../backups/snapshot-file";
+import { openSnapshot } from "../../backups/snapshot-forms";
 import type { Cluster } from "../../cluster/cluster";
 import { disrupt } from "../../cluster/lock";
 import { createRequest, newNonce, type Request } from "../../cluster/recovery-request";
@@ -56,7 +57,7 @@ async function lookUp(view: View, source: string): Promise<Source> {
 
 async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: string): Promise<number> {
     const replays = given.startsWith(FROM_ARCHIVE);
-    const snapshot = replays || given.startsWith(FROM_BACKUP) ? undefined : await checkSnapshot(given);
+    const snapshot = replays || given.startsWith(FROM_BACKUP) ? undefined : await openSnapshot(given);
     const purpose = `restore ${snapshot?.sha256 ?? given}`;
     const view = await readView(cluster);
     const earlier = resumable(view, purpose, options);
@@ -67,7 +68,13 @@ async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: str
     try {
         checkRestore(view, snapshot !== undefined);
         source = snapshot
-            ? { name: snapshot.sha256, text: given, isFile: true, size: snapshot.size }
+            ? {
+                  name: snapshot.sha256,
+                  text: given,
+                  isFile: true,
+                  size: snapshot.size,
+                  isBareDatabase: snapshot.isBareDatabase,
+              }
             : await lookUp(view, given);
     } catch (error) {
         // A finished restore brings a quorum and a new cluster ID, so an earlier run's success may have caused the refusal.
@@ -106,7 +113,7 @@ async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: str
         };
         const send = async () => {
             if (snapshot) {
-                await upload(cluster, target, given, snapshot);
+                await upload(cluster, target, snapshot.path, snapshot);
             }
             await disrupt(cluster, "restore", (current) => {
                 refuseIfChanged(remaining, planFor(current));

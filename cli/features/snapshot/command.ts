@@ -4,7 +4,8 @@ import * as path from "path";
 import type { Command } from "commander";
 
 import { UPLOADED } from "../../../components/etcd-cluster/for-cli";
-import { checkSnapshot, upload } from "../../backups/snapshot-file";
+import { upload } from "../../backups/snapshot-file";
+import { BARE_DATABASE, openSnapshot } from "../../backups/snapshot-forms";
 import type { Cluster } from "../../cluster/cluster";
 import { memberAt, readView } from "../../cluster/view";
 import { add, memberOption } from "../../command-line";
@@ -38,9 +39,12 @@ export function addSnapshot(program: Command): void {
 }
 
 async function uploadSnapshot(cluster: Cluster, options: Options, file: string): Promise<number> {
-    const snapshot = await checkSnapshot(file);
+    const { path: plain, isBareDatabase, ...snapshot } = await openSnapshot(file);
+    if (isBareDatabase) {
+        log(BARE_DATABASE);
+    }
     const member = memberAt(await readView(cluster), options.member ?? 0);
-    const where = `${member.name}:${await upload(cluster, member, file, snapshot)}`;
+    const where = `${member.name}:${await upload(cluster, member, plain, snapshot)}`;
     print(options, { file: where, ...snapshot }, `uploaded ${path.basename(file)} to ${where}`);
     log(`To restore it with Pulumi, set recoverFrom to ${member.ordinal} and recoverSnapshot to ${UPLOADED}.`);
     return EXIT.ok;

@@ -169,4 +169,15 @@ describe("etcd-cluster", () => {
         await cliOk(stack, `restore ${file("last.db")} --yes`);
         assert.equal(await cliOk(stack, "etcdctl -- get after"), "after\nreclaim\n");
     });
+
+    it("restores a member's gzipped database, and says what that may lack", async () => {
+        await cliOk(stack, "etcdctl --member 0 -- put bare yes");
+        const copy = `exec ${stack.name}-0 -c etcd -- /toolbox/gzip -c /var/run/etcd/default.etcd/member/snap/db`;
+        await cliOk(stack, `kubectl -- ${copy} >${file("db.gz")}`);
+        await loseAllVolumes(stack);
+        await diagnosed(stack, "all-volumes-lost");
+        const { status, stderr } = await cli(stack, `restore ${file("db.gz")} --yes`);
+        assert.deepEqual([status, /lacks the writes that were only in the WAL/.test(stderr)], [0, true], stderr);
+        assert.equal(await cliOk(stack, "etcdctl -- get bare"), "bare\nyes\n");
+    });
 });

@@ -1,0 +1,104 @@
+/** Turns the forms in which people have a snapshot into a plain one: gzipped, zipped, or a member's bare database. */
+import { createHash } from "crypto";
+import * as fs from "fs";
+import { Readable } from "stream";
+import { pipeline } from "stream/promises";
+import { createGunzip } from "zlib";
+
+import { openPromise, type Entry } from "yauzl";
+
+import { createPrivateFile } from "../support/private-file";
+import { Refusal, UsageError } from "../terminal/errors";
+import { log } from "../terminal/output";
+import { checkSnapshot, type Snapshot } from "./snapshot-file";
+
+export interface PlainSnapshot extends Snapshot {
+    /** The given file, or a temporary one that is gone when the command ends. */
+    path: string;
+    isBareDatabase: boolean;
+}
+
+export const BARE_DATABASE =
+    "This file is a member's database. It lacks the writes that were only in the WAL, and has no hash, so a damaged value would go unnoticed.";
+
+/** The offsets in each of the two meta pages with which a database of bbolt begins. */
+const META = { magic: 16, pageSize: 24, pageCount: 56, end: 80 };
+const MAGIC = 0xed0cdaed;
+const GZIP = "1f8b";
+const ZIP = "504b0304";
+
+export async function openSnapshot(file: string): Promise<PlainSnapshot> {
+    if (!fs.statSync(file, { throwIfNoEntry: false })?.isFile()) {
+        throw new UsageError(`${file} is not a file`);
+    }
+    const start = (await readBytes(file, 0, 4)).toString("hex");
+    const isPacked = start.startsWith(GZIP) || start === ZIP;
+    let path = isPacked ? await unpack(file, start === ZIP) : file;
+    const isBareDatabase = await checkDatabase(path, file);
+    if (isBareDatabase) {
+        path = await withHash(path, isPacked);
+    }
+    return { ...(await checkSnapshot(path, file)), path, isBareDatabase };
+}
+
+const readBytes = async (file: string, start: number, length: number): Promise<Buffer> =>
+    Buffer.concat(await fs.createReadStream(file, { start, end: start + length - 1 }).toArray());
+
+async function unpack(file: string, isZip: boolean): Promise<string> {
+    log(`- unpacking ${file}`);
+    const plain = createPrivateFile("");
+    try {
+        const input = isZip ? [await openOnlyEntry(file)] : [fs.createReadStream(file), createGunzip()];
+        await pipeline([...input, fs.createWriteStream(plain)]);
+    } catch (error) {
+        const { code, message } = error as NodeJS.ErrnoException;
+        const advice = code === "ENOSPC" ? " Set TMPDIR to a directory with more free space." : "";
+        throw new Refusal(`${file} cannot be unpacked: ${message}.${advice}`);
+    }
+    return plain;
+}
+
+async function openOnlyEntry(file: string): Promise<Readable> {
+    const zip = await openPromise(file, { autoClose: false });
+    try {
+        const all = (await Readable.from(zip.eachEntry()).toArray()) as Entry[];
+        // The Finder adds a file with the attributes of each file.
+        const files = all.filter(({ fileName }) => !/\/$|^__MACOSX\//.test(fileName));
+        if (files.length !== 1) {
+            throw new Error(`it has ${files.length} files. Extract the snapshot, and give that file`);
+        }
+        return await zip.openReadStreamPromise(files[0]!);
+    } finally {
+        zip.close();
+    }
+}
+
+/** Whether the file is a whole database without a hash. The member checks its structure before it restores it. */
+async function checkDatabase(path: string, name: string): Promise<boolean> {
+    const first = await readBytes(path, 0, META.end);
+    if (first.length < META.end || first.readUInt32LE(META.magic) !== MAGIC) {
+        throw new Refusal(`${name} is neither an etcd snapshot nor a member's database.`);
+    }
+    const pageSize = first.readUInt32LE(META.pageSize);
+    const { size } = fs.statSync(path);
+    if (size % pageSize !== 0) {
+        return false;
+    }
+    const pages = [first, await readBytes(path, pageSize, META.end)];
+    if (pages.some((meta) => meta.length < META.end || meta.readBigUInt64LE(META.pageCount) > size / pageSize)) {
+        throw new Refusal(`${name} is truncated: it lacks pages of its database.`);
+    }
+    return true;
+}
+
+/** Appends the SHA-256, which makes a database a snapshot. The user's own file is copied first. */
+async function withHash(database: string, isTemporary: boolean): Promise<string> {
+    const snapshot = isTemporary ? database : createPrivateFile("");
+    if (!isTemporary) {
+        await pipeline(fs.createReadStream(database), fs.createWriteStream(snapshot));
+    }
+    const hash = createHash("sha256");
+    await pipeline(fs.createReadStream(snapshot), hash);
+    fs.appendFileSync(snapshot, hash.digest());
+    return snapshot;
+}
