@@ -222,7 +222,8 @@ describe("corrupt data", () => {
 });
 
 describe("the rollout", () => {
-    const ENDED = 'ended set-0 Error "CRASHED: the volume is full.\\n"';
+    const ENDED = 'ended set-0 Error "CRASHED: the volume is full.\\nreason-code: crash-disk\\n"';
+    const NEWER = "CRASHED: newer\\nreason-code: crash-unknown";
     const cause = (pod: string, objects: string, probe = "", code = "") =>
         new Shell(["rollout/rollout"])
             .has("state/pods", `0 u0 ${pod}`)
@@ -233,7 +234,7 @@ describe("the rollout", () => {
             .out.join();
 
     it("names a crash by the probe, the termination message, or the kubelet's reason", () => {
-        assert.equal(cause("new False yes", ENDED, "CRASHED: newer"), "0 crash final CRASHED: newer");
+        assert.equal(cause("new False yes", ENDED, NEWER), "0 crash final CRASHED: newer");
         assert.equal(cause("new False no", ENDED, "NOT READY"), "0 crash final CRASHED: the volume is full.");
         assert.match(
             cause("new False no", "ended set-0 OOMKilled %!q(<nil>)"),
@@ -247,14 +248,17 @@ describe("the rollout", () => {
     });
 
     it("reports what a pod is waiting for now, rather than its earlier crash", () => {
-        for (const status of ["WAITING to join", "HELD: rolled back", "RECOVERY: restoring"]) {
-            assert.equal(cause("new False yes", ENDED, status), `0 member wait ${status}`);
+        for (const code of ["wait-api", "held-rolled-back", "restoring"]) {
+            assert.equal(cause("new False yes", ENDED, `status\\nreason-code: ${code}`), "0 member wait status");
         }
-        assert.match(cause("new False yes", ENDED, "REFUSED: not ours"), /^0 foreign final REFUSED: /);
+        assert.match(
+            cause("new False yes", ENDED, "REFUSED: not ours\\nreason-code: refused-other-cluster"),
+            /^0 foreign final REFUSED: /,
+        );
     });
 
     it("prefers the pod's own crash message to an earlier OOM kill", () => {
         const killed = "ended set-0 OOMKilled %!q(<nil>)";
-        assert.equal(cause("new False yes", killed, "CRASHED: newer"), "0 crash final CRASHED: newer");
+        assert.equal(cause("new False yes", killed, NEWER), "0 crash final CRASHED: newer");
     });
 });
