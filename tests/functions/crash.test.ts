@@ -248,7 +248,7 @@ describe("the rollout", () => {
     });
 
     it("reports what a pod is waiting for now, rather than its earlier crash", () => {
-        for (const code of ["wait-api", "held-rolled-back", "restoring"]) {
+        for (const code of ["wait-api", "held-rolled-back", "wait-recovery"]) {
             assert.equal(cause("new False yes", ENDED, `status\\nreason-code: ${code}`), "0 member wait status");
         }
         assert.match(

@@ -5,6 +5,7 @@ import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
 import { readView } from "../../../cli/cluster/view";
 import { awaitSuccessor, deleteVolume } from "../../../cli/cluster/wait";
+import { CONTRACT_VERSION } from "../../../components/etcd-cluster/contract/version";
 import { OWN_VERSION } from "../../support/unit/cli-view";
 
 const NOW = 1000;
@@ -35,7 +36,9 @@ function clusterWith(status: string, podEnds?: string, claimDeleted?: string) {
             gracePeriods.push(JSON.parse(input).gracePeriodSeconds);
         }
         const stdout =
-            args[0] === "get" ? JSON.stringify({ items: objects(++readings > 2) }) : `time ${NOW}\n${status}\n`;
+            args[0] === "get"
+                ? JSON.stringify({ items: objects(++readings > 2) })
+                : `version ${CONTRACT_VERSION}\ntime ${NOW}\n${status}\n`;
         return { status: 0, stdout, stderr: "" };
     }
     return { cluster: new Cluster("db", "infra", { run } as Kubectl), gracePeriods };

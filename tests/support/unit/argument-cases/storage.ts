@@ -93,6 +93,7 @@ export const STORAGE = {
             ...["archive:latest", "archive:48211", "archive:2026-11-27T03:00:00+01:00", `archive:${BACKUP_NAME}`],
             "backup:2026-11-27T03:00:00Z",
             "backup:2026-11-27T03:00Z",
+            "backup:2026-11-27T03:00:00+01:00",
             "backup:20261127T030000Z-48211-0b2c0000-0000-4000-8000-000000000000",
             "backup:20261127T030000Z-48211-0b2c0000-0000-4000-8000-000000000000.db",
             `backup:${BACKUP_NAME}.db.gz.enc`,
@@ -100,7 +101,7 @@ export const STORAGE = {
         type: [3, null, {}],
         range: [
             ...["", "a/b", ".hidden", "-a", "x".repeat(129)],
-            ...["backup:", "backup:newest", "backup:2026-11-27", "backup:2026-11-27T03:00:00+01:00", "backup:a.db"],
+            ...["backup:", "backup:newest", "backup:2026-11-27", "backup:2027-02-30T00:00Z", "backup:a.db"],
             ...["archive:", "archive:0", "archive:2026-11-27T03:00:00"],
         ],
     },
