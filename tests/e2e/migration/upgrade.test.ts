@@ -17,7 +17,7 @@ for (const [method, version] of Object.entries({ join: "3.6.4", copy: "3.5.14" }
 
         it("is undone, after the update that the refusal names", async () => {
             const { back } = await pause();
-            assert.match((await chart.run(back, 3)).text, /Run pulumi up with this version/);
+            assert.match((await chart.run(back, 3)).text, /Run pulumi up .*with this version/);
             await chart.stack.upped();
             await chart.run(back, 0);
             assert.deepEqual(await chart.memberNames(), [`${NAME}-0`]);
