@@ -2,13 +2,13 @@
  * Fills holes in the segments: revisions that the recorder skipped, or that the store has lost. It reads them from the next base,
  * which holds everything that etcd had not compacted, so the members do no work for it.
  */
+import { withSnapshot, type SnapshotFile } from "../../etcd-client/snapshot-file";
 import type { History } from "../catalogue/histories";
 import type { Backup } from "../catalogue/names";
 import { withBase } from "../contents/base";
 import { listHistories } from "../contents/listing";
 import { earliestTime, readFirstIntact } from "../contents/segments";
 import { fetchAllUsable } from "../contents/usable";
-import { withSnapshot, type SnapshotFile } from "../etcd/snapshot-file";
 import { log, SECOND } from "../support";
 import type { Gap, Missing } from "./audit";
 import { Outbox } from "./outbox";

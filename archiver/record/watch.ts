@@ -6,7 +6,7 @@
  */
 import { TooLarge, type Connection } from "../../etcd-client/connection";
 import { decodeEvent, NUL } from "../../etcd-client/messages";
-import type { Change } from "../etcd/snapshot-file";
+import type { Change } from "../../etcd-client/snapshot-file";
 import { ignoring, MINUTE, SECOND, Timer } from "../support";
 
 const MAX_UNFRAGMENTED = { revisions: 16, bytes: 32 << 20 };

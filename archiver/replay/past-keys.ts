@@ -5,9 +5,9 @@
 import * as fs from "fs";
 
 import { decodeEvent, type KeyValue } from "../../etcd-client/messages";
+import { withSnapshot, type SnapshotFile } from "../../etcd-client/snapshot-file";
 import { withBase } from "../contents/base";
 import { readRevisions } from "../contents/segments";
-import { withSnapshot, type SnapshotFile } from "../etcd/snapshot-file";
 import { inDirectory } from "../store/scripts";
 import { loadBestBase, progressReporter, type Progress } from "./point";
 import type { Point } from "./target";

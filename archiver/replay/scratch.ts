@@ -9,10 +9,10 @@ import { setTimeout as sleep } from "timers/promises";
 import { promisify } from "util";
 
 import { Connection } from "../../etcd-client/connection";
+import { withSnapshot } from "../../etcd-client/snapshot-file";
 import type { Backup } from "../catalogue/names";
 import { withBase } from "../contents/base";
 import { fetchAuthRevision } from "../etcd/logins";
-import { withSnapshot } from "../etcd/snapshot-file";
 import { errorMessage, MINUTE, Timer } from "../support";
 import { Leases } from "./leases";
 import { renewAllLeases } from "./renewal";

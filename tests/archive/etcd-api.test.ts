@@ -6,7 +6,7 @@ import * as fs from "fs";
 import type { Connection } from "../../etcd-client/connection";
 import { loginChanges, readLogins } from "../../archiver/etcd/logins";
 import { NUL } from "../../etcd-client/messages";
-import { SnapshotFile, type Change } from "../../archiver/etcd/snapshot-file";
+import { SnapshotFile, type Change } from "../../etcd-client/snapshot-file";
 import { Compacted, Watch } from "../../archiver/record/watch";
 import { downloadSnapshot } from "../../cli/features/migrate/chart/tunnel";
 import { sandboxRoot } from "../../tools/test-runner/sandbox";

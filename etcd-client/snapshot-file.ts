@@ -4,7 +4,7 @@
  */
 import * as fs from "fs";
 
-import { decodeLease, storedEvent } from "../../etcd-client/messages";
+import { decodeLease, storedEvent } from "./messages";
 
 const MAGIC = 0xed0cdaed;
 const FORMAT = 2;
