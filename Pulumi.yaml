@@ -516,11 +516,12 @@ config:
     default: -1
     description: |-
       Ordinal of the member to recover from after a lost quorum. Unset it afterwards.
+      If not set: 0 with recoverSnapshot.
       A change requests one recovery, which is refused while the cluster has a quorum unless confirmRollback is set.
   recoverSnapshot:
     default: ""
     description: |-
-      With recoverFrom, restore a backup (backup:latest, backup:TIME, backup:NAME), a point of the continuous backups (archive:latest, archive:TIME, archive:REVISION, archive:NAME) or a snapshot file on that member's volume instead of using its data. Unset it together with recoverFrom.
+      Restores a backup (backup:latest, backup:TIME, backup:NAME), a point of the continuous backups (archive:latest, archive:TIME, archive:REVISION, archive:NAME) or a snapshot file on the volume of the member recoverFrom. The request runs once, and may then stay.
       A change requests a new recovery.
   confirmRollback:
     default: ""

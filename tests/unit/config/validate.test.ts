@@ -105,7 +105,7 @@ describe("validation", () => {
             [{ replicas: 4, recoverFrom: 3 }, []],
             [{ recoverFrom: 0, recoverSnapshot: "etcd-2026-11-25_03.00.db" }, []],
             [{ recoverFrom: 0, recoverSnapshot: "/var/run/etcd/a" }, ["recoverSnapshot"]],
-            [{ recoverSnapshot: "snapshot.db" }, ["recoverSnapshot"]],
+            [{ recoverSnapshot: "snapshot.db" }, []],
             [{ recoverFrom: 0, recoverSnapshot: "backup:latest" }, ["recoverSnapshot"]],
             [{ recoverFrom: 0, recoverSnapshot: "backup:latest", backup: { schedule: "@daily", volume: "a" } }, []],
             [{ quotaBackendBytes: "1Gi" }, ["quotaBackendBytes"]],

@@ -24,6 +24,11 @@ describe("a recovery request", () => {
             `0 ${nonce} a.db`,
             { recoverFrom: "0", recoverSnapshot: "a.db" },
         ]);
+        // Removing `recoverFrom: 0` from a finished request must not repeat it.
+        assert.deepEqual(
+            await requestOf({ recoverSnapshot: "a.db" }),
+            await requestOf({ recoverFrom: 0, recoverSnapshot: "a.db" }),
+        );
     });
 
     it("for a backup adds the restore Job, and the rollout waits for it", async () => {

@@ -8,7 +8,7 @@ import {
 import type { EtcdClusterArgs } from "../types";
 import { conflict, warning, type FeatureCheck } from "./findings";
 
-const EXEMPTING = ["allowVulnerableVersion", "recoverFrom", "acceptVolumes"] as const;
+const EXEMPTING = ["allowVulnerableVersion", "recoverFrom", "recoverSnapshot", "acceptVolumes"] as const;
 
 /** Whether a vulnerable version is accepted. A recovery or restore must never wait for an upgrade. */
 export const mayBeVulnerable = (args: Pick<EtcdClusterArgs, (typeof EXEMPTING)[number]>): boolean =>

@@ -7,13 +7,6 @@ export const RECOVERY_CHECKS: FeatureCheck[] = [
         return recoverFrom >= replicas && { key: "recoverFrom", value: recoverFrom, allowed };
     }),
     conflict(
-        ["recoverSnapshot", "recoverFrom"],
-        ({ recoverFrom, recoverSnapshot }) =>
-            recoverSnapshot !== undefined &&
-            recoverFrom === undefined &&
-            "It requires recoverFrom. Set recoverFrom to the ordinal to restore on, or unset recoverSnapshot.",
-    ),
-    conflict(
         ["recoverSnapshot", "backup"],
         ({ recoverSnapshot, backup }) =>
             isInStore(recoverSnapshot) &&

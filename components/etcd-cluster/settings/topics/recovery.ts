@@ -13,6 +13,8 @@ export const RECOVERY = {
         check: isInteger(0, MAX_REPLICAS - 1),
         allowed: "an ordinal from 0 to `replicas` - 1",
         unset: -1,
+        option: ({ recoverFrom, recoverSnapshot }) => recoverFrom ?? (recoverSnapshot === undefined ? undefined : 0),
+        defaultText: "0 with `recoverSnapshot`",
         description: "Ordinal of the member to recover from after a lost quorum. Unset it afterwards",
         details:
             "That member restarts as a one-member cluster, and the others rejoin with empty data. The request runs once; unset it and set it again for another recovery",
@@ -26,11 +28,10 @@ export const RECOVERY = {
         allowed:
             "backup:latest, backup:NAME, backup:TIME with its zone such as backup:2026-11-27T03:00:00Z, archive:latest, archive:TIME, archive:REVISION, archive:NAME, or the name of a file in the volume's root directory (1 to 128 characters of A-Z a-z 0-9 . _ -)",
         description:
-            "With `recoverFrom`, restore a backup (`backup:latest`, `backup:TIME`, `backup:NAME`), a point of the [continuous backups](docs/continuous-backups.md) (`archive:latest`, `archive:TIME`, `archive:REVISION`, `archive:NAME`) or a snapshot file on that member's volume instead of using its data. Unset it together with `recoverFrom`",
+            "Restores a backup (`backup:latest`, `backup:TIME`, `backup:NAME`), a point of the [continuous backups](docs/continuous-backups.md) (`archive:latest`, `archive:TIME`, `archive:REVISION`, `archive:NAME`) or a snapshot file on the volume of the member `recoverFrom`. The request runs once, and may then stay",
         details:
             "`backup:latest` is the newest verified backup, and `backup:2026-11-27T03:00:00Z` the newest at or before that time. A file must be in the volume's root directory",
         examples: ["snapshot.db"],
-        needs: { recoverFrom: 0 },
         change: "requests a new recovery",
     },
     confirmRollback: {
@@ -41,7 +42,7 @@ export const RECOVERY = {
             "Confirms that a serving cluster is rolled back to the backup that `recoverSnapshot` selects. `pulumi up` prints the value, which works once",
         details: "The value names the backup and the cluster ID. Without it, `pulumi up` changes nothing",
         examples: ["20261127T030000Z-48211-0b2c0000-0000-4000-8000-000000000000@cdf818194e3a8c32"],
-        needs: { recoverFrom: 0, recoverSnapshot: "backup:latest", backup: { schedule: "@daily", volume: "backups" } },
+        needs: { recoverSnapshot: "backup:latest", backup: { schedule: "@daily", volume: "backups" } },
         change: "stops client writes, takes a safety backup and restores, if the value matches",
     },
     acceptVolumes: {

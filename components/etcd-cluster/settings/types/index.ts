@@ -573,16 +573,16 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      * one-member cluster, and the others rejoin with empty data. The request runs once; unset it and set it again for
      * another recovery. Changing it requests one recovery, which is refused while the cluster has a quorum unless
      * `confirmRollback` is set. It cannot be an Output, because it decides whether the restore Job is created.
-     * @default none
+     * @default 0 with `recoverSnapshot`
      */
     recoverFrom?: number;
     /**
-     * With `recoverFrom`, restore a backup (`backup:latest`, `backup:TIME`, `backup:NAME`), a point of the continuous
-     * backups (docs/continuous-backups.md) (`archive:latest`, `archive:TIME`, `archive:REVISION`, `archive:NAME`) or a
-     * snapshot file on that member's volume instead of using its data. Unset it together with `recoverFrom`.
-     * `backup:latest` is the newest verified backup, and `backup:2026-11-27T03:00:00Z` the newest at or before that
-     * time. A file must be in the volume's root directory. Changing it requests a new recovery. It cannot be an Output,
-     * because it decides whether the restore Job is created.
+     * Restores a backup (`backup:latest`, `backup:TIME`, `backup:NAME`), a point of the continuous backups
+     * (docs/continuous-backups.md) (`archive:latest`, `archive:TIME`, `archive:REVISION`, `archive:NAME`) or a snapshot
+     * file on the volume of the member `recoverFrom`. The request runs once, and may then stay. `backup:latest` is the
+     * newest verified backup, and `backup:2026-11-27T03:00:00Z` the newest at or before that time. A file must be in
+     * the volume's root directory. Changing it requests a new recovery. It cannot be an Output, because it decides
+     * whether the restore Job is created.
      * @default none
      */
     recoverSnapshot?: string;
