@@ -1,12 +1,18 @@
 /** Results go to standard output, and progress to standard error. */
 import { once } from "events";
 
+import { quoted as shellQuoted } from "../../components/etcd-cluster/for-cli";
+
 export interface OutputOptions {
     output?: "text" | "json";
 }
 
+/** Characters that could rewrite what the terminal shows: control and bidirectional ones, except tabs and line feeds. */
+const UNSAFE = /(?![\t\n])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
+
+/** Any message may hold a user's text, such as a file's name. */
 export function log(line: string): void {
-    process.stderr.write(`${line}\n`);
+    process.stderr.write(`${line.replace(UNSAFE, "?")}\n`);
 }
 
 export function print({ output }: OutputOptions, value: unknown, text: string): void {
@@ -61,4 +67,9 @@ export function formatAge(seconds: number): string {
     return `${Math.max(0, Math.floor(seconds / length))} ${unit}`;
 }
 
-export { quoted } from "../../components/etcd-cluster/for-cli";
+/** Quotes a word of a printed command. printf produces the characters that must not reach the terminal. */
+export const quoted = (word: string): string =>
+    shellQuoted(word).replace(UNSAFE, (character) => {
+        const octal = Array.from(Buffer.from(character), (byte) => `\\${byte.toString(8)}`).join("");
+        return `'"$(printf '${octal}')"'`;
+    });

@@ -1,6 +1,7 @@
 /** `migrate back`: returns to the old cluster, after `migrate from` or a join with `joinExisting`. */
 import { REFRESHING_UPDATE, selectorOf } from "../../../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../../../cluster/cluster";
+import { readOwnAccess, withEtcd } from "../../../cluster/connection";
 import { succeeding } from "../../../cluster/kubectl";
 import { isOwnMember } from "../../../cluster/old-members";
 import { joinedUrls, readView, type View } from "../../../cluster/view";
@@ -18,7 +19,7 @@ import { describeKeys } from "./differences";
 import { setFrozen, withSource } from "./freeze";
 import { leave, readJoined, stopJoining } from "./leave";
 import { connectToBoth, forget, readProgress, record, refuseIfProgressed, type Migration } from "./progress";
-import { readOwnAccess, saveOwnSnapshot, withEtcd } from "./tunnel";
+import { saveOwnSnapshot } from "./tunnel";
 import { withDifferences } from "./verification";
 
 const LEAVING = [

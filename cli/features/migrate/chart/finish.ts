@@ -1,4 +1,5 @@
 /** The second half of `migrate from`, after the applications have moved. */
+import { withMember } from "../../../cluster/connection";
 import { isHealthy } from "../../../cluster/evidence";
 import { readView, desiredReplicas, memberVariable, type View } from "../../../cluster/view";
 import { PROGRESS_KEY } from "../../../procedures/run";
@@ -14,7 +15,7 @@ import { failIfScaledUp, removeOldMembers } from "./removal";
 import { TEMPORARY_KEYS } from "./settings";
 import { podNames } from "./source";
 import { describeTraffic, isIdle, measureTraffic } from "./traffic";
-import { readOwnAccess, saveOwnSnapshot, withEtcd } from "./tunnel";
+import { saveOwnSnapshot } from "./tunnel";
 import { findLateChanges, type LateChanges } from "./verification";
 
 export async function finish(migration: Migration, options: SafetyOptions): Promise<number> {
@@ -90,7 +91,7 @@ async function commit(migration: Migration, view: View, confirmed?: LateChanges)
             throw new Refusal("the old cluster has changed since the plan was shown. Run the command again.");
         }
         text.filter((line) => !confirmed.text.includes(line)).forEach((line) => log(line));
-        await withEtcd(await readOwnAccess(view), (etcd) => deleteUnchanged(etcd, deleted));
+        await withMember(view, (etcd) => deleteUnchanged(etcd, deleted));
     }
     await record(migration, { stage: "removing", snapshot });
 }

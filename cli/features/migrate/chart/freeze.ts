@@ -1,11 +1,11 @@
 /** Stops writes as a rollback does: with alarm NOSPACE for a member that does not exist. Deletions still pass. */
 import type { Connection } from "../../../../etcd-client/connection";
+import { withEtcd } from "../../../cluster/connection";
 import { isRollbackAlarm } from "../../../cluster/membership";
 import { Refusal } from "../../../terminal/errors";
 import { readBoundSource } from "./binding";
 import type { Migration } from "./progress";
 import { findOldAccess } from "./source";
-import { withEtcd } from "./tunnel";
 
 const NOSPACE = 1;
 const ACTIVATE = 1;

@@ -9,12 +9,13 @@ import type {
 
 import type { Responses } from "../../../../etcd-client/messages";
 import type { Cluster } from "../../../cluster/cluster";
+import { withEtcd, type Access } from "../../../cluster/connection";
 import { succeeding } from "../../../cluster/kubectl";
 import { isRollbackAlarm } from "../../../cluster/membership";
 import { isReady } from "../../../cluster/pods";
 import { Refusal } from "../../../terminal/errors";
 import { printable } from "../../../terminal/output";
-import { fetchMetrics, withEtcd, type Access } from "./tunnel";
+import { fetchMetrics } from "./tunnel";
 
 export interface SourceName {
     namespace: string;

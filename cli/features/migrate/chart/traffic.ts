@@ -2,8 +2,9 @@
 import { setTimeout as sleep } from "timers/promises";
 
 import type { Cluster } from "../../../cluster/cluster";
+import { withEtcd } from "../../../cluster/connection";
 import { podNames, readOldPod, readStatefulSet } from "./source";
-import { fetchMetrics, withEtcd } from "./tunnel";
+import { fetchMetrics } from "./tunnel";
 
 /** Part of the JSON output, so the field names are public. */
 export interface Traffic {

@@ -2,6 +2,7 @@
 import { COPY_NAME } from "../../../../components/etcd-cluster/for-cli";
 import type { Connection } from "../../../../etcd-client/connection";
 import type { KeyValue } from "../../../../etcd-client/messages";
+import { readOwnAccess, withEtcd } from "../../../cluster/connection";
 import { readView } from "../../../cluster/view";
 import { Refusal } from "../../../terminal/errors";
 import {
@@ -15,7 +16,6 @@ import {
 } from "./differences";
 import { isFrozen, withSource } from "./freeze";
 import type { Migration } from "./progress";
-import { readOwnAccess, withEtcd } from "./tunnel";
 
 /** The new members' data is not that of the source, so running the command again cannot help. */
 export class OutdatedCopy extends Error {}

@@ -1,0 +1,28 @@
+/** Receives a snapshot from a member. */
+import type { Writable } from "stream";
+import { pipeline } from "stream/promises";
+
+import type { Connection } from "./connection";
+
+const STALL_MS = 60_000;
+
+/** Writes a snapshot that has every acknowledged write. It ends with its SHA-256, which the caller must check. */
+export async function receiveSnapshot(etcd: Connection, output: Writable): Promise<void> {
+    async function* blobs(): AsyncGenerator<Buffer> {
+        // After this read, the member has every acknowledged write.
+        await etcd.position();
+        const stream = etcd.stream("Maintenance/Snapshot");
+        const timer = setTimeout(() => stream.abort(new Error("the snapshot has stalled")), STALL_MS);
+        try {
+            stream.send({});
+            stream.end();
+            for await (const { blob } of stream) {
+                timer.refresh();
+                yield blob;
+            }
+        } finally {
+            clearTimeout(timer);
+        }
+    }
+    await pipeline(blobs, output);
+}
