@@ -521,12 +521,19 @@ config:
   recoverSnapshot:
     default: ""
     description: |-
-      Restores a backup (backup:latest, backup:TIME, backup:NAME), a point of the continuous backups (archive:latest, archive:TIME, archive:REVISION, archive:NAME) or a snapshot file on the volume of the member recoverFrom. The request runs once, and may then stay.
+      Restores backup:latest, backup:TIME, backup:REVISION, backup:NAME, or a snapshot file on the volume of the member recoverFrom. The request runs once, and may then stay.
       A change requests a new recovery.
+  recoverStore:
+    default: {}
+    description: |-
+      Another store to restore from, and the name of the cluster in it. It is only read.
+      A change is applied in place, without restarts.
+      Example:
+        pulumi config set --path recoverStore.volume production-backups
   confirmRollback:
     default: ""
     description: |-
-      Confirms that a serving cluster is rolled back to the backup that recoverSnapshot selects. pulumi up prints the value, which works once.
+      Confirms that recoverSnapshot replaces the keys of a serving cluster, or newer data in the store. pulumi up prints the value, which works once.
       A change stops client writes, takes a safety backup and restores, if the value matches.
   acceptVolumes:
     default: ""

@@ -4,6 +4,8 @@ import { createHash } from "crypto";
 import * as fs from "fs";
 
 import { UPLOADED, RESERVE_BYTES, type UploadName } from "../../components/etcd-cluster/for-cli";
+import type { Connection } from "../../etcd-client/connection";
+import { receiveSnapshot } from "../../etcd-client/snapshot-stream";
 import { callArguments, type Cluster } from "../cluster/cluster";
 import { extractError, waitForExit, succeeding } from "../cluster/kubectl";
 import type { Member } from "../cluster/view";
@@ -31,16 +33,36 @@ export async function upload(
     }
     if (report.freeBytes < size + RESERVE_BYTES) {
         throw new Refusal(
-            `the volume of ${name} is too small for this file. See docs/disaster-recovery.md, 'The backup does not fit'.`,
+            `the volume of ${name} is too small for this file. See docs/disaster-recovery.md, 'The data does not fit'.`,
         );
     }
     log(`- uploading ${formatSize(size)} to ${name}`);
-    const descriptor = fs.openSync(file, "r");
-    const receive = callArguments(name, ["upload", "receive"], ["--stdin"]);
-    const child = cluster.kubectl.start(receive, [descriptor, "ignore", "pipe"]);
-    await awaitTransfer(child, () => "still uploading").finally(() => fs.closeSync(descriptor));
+    await sendFile(cluster, callArguments(name, ["upload", "receive"], ["--stdin"]), file);
     const accepted = cluster.call(name, ["upload", "accept", nameOnVolume, sha256], { seconds: 1800 });
     return (await succeeding(accepted, "upload the snapshot")).trim();
+}
+
+/** Runs kubectl with the file as its standard input. */
+export async function sendFile(cluster: Cluster, args: string[], file: string): Promise<void> {
+    const child = cluster.kubectl.start(args, ["pipe", "ignore", "pipe"]);
+    const input = fs.createReadStream(file, { highWaterMark: 2 ** 20 });
+    // The exit status reports why kubectl did not read its input, and the receiver checks that all of it arrived.
+    input.on("error", () => child.kill()).pipe(child.stdin!.on("error", () => {}));
+    const progress = () => `${formatSize(input.bytesRead)} of ${formatSize(fs.statSync(file).size)}`;
+    await awaitTransfer(child, progress).finally(() => input.destroy());
+}
+
+/** Saves a snapshot. The file gets its name only once its hash has been checked. */
+export async function downloadSnapshot(etcd: Connection, file: string): Promise<Snapshot> {
+    const part = `${file}.part`;
+    try {
+        await receiveSnapshot(etcd, fs.createWriteStream(part, { mode: 0o600, flush: true }));
+        const snapshot = await checkSnapshot(part);
+        fs.renameSync(part, file);
+        return snapshot;
+    } finally {
+        fs.rmSync(part, { force: true });
+    }
 }
 
 export async function awaitTransfer(child: ChildProcess, progress: () => string): Promise<void> {

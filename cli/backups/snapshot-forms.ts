@@ -1,7 +1,7 @@
 /** Turns the forms in which people have a snapshot into a plain one: gzipped, zipped, or a member's bare database. */
 import { createHash } from "crypto";
 import * as fs from "fs";
-import { Readable } from "stream";
+import { Readable, Transform } from "stream";
 import { pipeline } from "stream/promises";
 import { createGunzip } from "zlib";
 
@@ -9,7 +9,7 @@ import { openPromise, type Entry } from "yauzl";
 
 import { createPrivateFile } from "../support/private-file";
 import { Refusal, UsageError } from "../terminal/errors";
-import { log } from "../terminal/output";
+import { formatSize, log } from "../terminal/output";
 import { checkSnapshot, type Snapshot } from "./snapshot-file";
 
 export interface PlainSnapshot extends Snapshot {
@@ -27,13 +27,14 @@ const MAGIC = 0xed0cdaed;
 const GZIP = "1f8b";
 const ZIP = "504b0304";
 
-export async function openSnapshot(file: string): Promise<PlainSnapshot> {
+/** A compressed file is refused as soon as it has given more than `maxBytes`. */
+export async function openSnapshot(file: string, maxBytes = Infinity): Promise<PlainSnapshot> {
     if (!fs.statSync(file, { throwIfNoEntry: false })?.isFile()) {
         throw new UsageError(`${file} is not a file`);
     }
     const start = (await readBytes(file, 0, 4)).toString("hex");
     const isPacked = start.startsWith(GZIP) || start === ZIP;
-    let path = isPacked ? await unpack(file, start === ZIP) : file;
+    let path = isPacked ? await unpack(file, start === ZIP, maxBytes) : file;
     const isBareDatabase = await checkDatabase(path, file);
     if (isBareDatabase) {
         path = await withHash(path, isPacked);
@@ -44,18 +45,29 @@ export async function openSnapshot(file: string): Promise<PlainSnapshot> {
 const readBytes = async (file: string, start: number, length: number): Promise<Buffer> =>
     Buffer.concat(await fs.createReadStream(file, { start, end: start + length - 1 }).toArray());
 
-async function unpack(file: string, isZip: boolean): Promise<string> {
+async function unpack(file: string, isZip: boolean, maxBytes: number): Promise<string> {
     log(`- unpacking ${file}`);
     const plain = createPrivateFile("");
     try {
         const input = isZip ? [await openOnlyEntry(file)] : [fs.createReadStream(file), createGunzip()];
-        await pipeline([...input, fs.createWriteStream(plain)]);
+        await pipeline([...input, limitTo(maxBytes), fs.createWriteStream(plain)]);
     } catch (error) {
         const { code, message } = error as NodeJS.ErrnoException;
         const advice = code === "ENOSPC" ? " Set TMPDIR to a directory with more free space." : "";
         throw new Refusal(`${file} cannot be unpacked: ${message}.${advice}`);
     }
     return plain;
+}
+
+function limitTo(maxBytes: number): Transform {
+    let bytes = 0;
+    const advice = "more than twice the quota. Raise storageSize and quotaBackendBytes";
+    return new Transform({
+        transform(chunk: Buffer, _, done) {
+            bytes += chunk.length;
+            done(bytes > maxBytes ? new Error(`it has over ${formatSize(maxBytes)}, ${advice}`) : null, chunk);
+        },
+    });
 }
 
 async function openOnlyEntry(file: string): Promise<Readable> {
@@ -73,7 +85,7 @@ async function openOnlyEntry(file: string): Promise<Readable> {
     }
 }
 
-/** Whether the file is a whole database without a hash. The member checks its structure before it restores it. */
+/** Whether the file is a whole database without a hash. The restore Job checks its structure. */
 async function checkDatabase(path: string, name: string): Promise<boolean> {
     const first = await readBytes(path, 0, META.end);
     if (first.length < META.end || first.readUInt32LE(META.magic) !== MAGIC) {

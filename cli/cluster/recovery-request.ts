@@ -6,12 +6,12 @@ import type { V1ConfigMap, V1Job, V1OwnerReference, KubernetesObject } from "@ku
 import { labelsOf, RECOVER_FROM, type CommandRequest } from "../../components/etcd-cluster/for-cli";
 import { printable } from "../terminal/output";
 import { inheritedAnnotations } from "./annotations";
-import { clusterTime, findObject, jobEndCondition, type View } from "./view";
+import { clusterTime, findObject, jobEndCondition, type Objects, type View } from "./view";
 
 export type Request = Omit<CommandRequest, "valid-for" | "supersedes">;
 
 const WITHDRAWN = "withdrawn";
-/** Enough for the veto period and the check of a large snapshot, or for the restore Job to start. */
+/** Enough for the veto period of a recovery. */
 const EXPIRY_SECONDS = 600;
 /** The annotation that ties the restore Job to its request. */
 export const REQUEST = "etcd-cluster/request";
@@ -39,12 +39,12 @@ export const isRefused = ({ state }: View, { request }: Request): boolean => sta
 export const hasExpired = (view: View, { expires }: Request, graceSeconds = 0): boolean =>
     (clusterTime(view) ?? 0) > Number(expires ?? Infinity) + graceSeconds;
 
-export function findRestoreJob(view: View, { request }: Request): V1Job | undefined {
+export function findRestoreJob(view: Objects, { request }: Pick<Request, "request">): V1Job | undefined {
     const job = findObject(view, "Job", view.cluster.names.restoreNow);
     return job?.metadata?.annotations?.[REQUEST] === request ? job : undefined;
 }
 
-/** This command's request, if it may still replace the data. A request for a backup does nothing without its Job. */
+/** This command's request, if it may still replace the data. A restore does nothing without its Job. */
 export function findPendingRequest(view: View): Request | undefined {
     const request = findRequest(view);
     if (!request || isCompleted(view, request)) {
@@ -52,19 +52,19 @@ export function findPendingRequest(view: View): Request | undefined {
     }
     const job = findRestoreJob(view, request);
     const hasRunningJob = job?.spec?.suspend === false && !jobEndCondition(job);
-    // The members veto a rollback, and its Job overrides them. A complete Job has left the backup on the member's volume.
-    const hasSource = request.backup ? jobEndCondition(job)?.type === "Complete" : !hasExpired(view, request);
-    return hasBegun(view, request) || hasRunningJob || (hasSource && !isRefused(view, request)) ? request : undefined;
+    // The members veto a rollback, and its Job overrides them.
+    const isAlive = request.backup ? hasRunningJob : !hasExpired(view, request) && !isRefused(view, request);
+    return hasBegun(view, request) || isAlive ? request : undefined;
 }
 
 /** The request's purpose with the name of its source, because "latest" and "2 hours ago" soon mean another source. */
-export const exactPurpose = ({ purpose, backup, replays }: Request): string =>
-    backup === undefined ? purpose : `restore ${replays ? "archive" : "backup"}:${backup}`;
+export const exactPurpose = ({ purpose, backup, file }: Request): string =>
+    backup === undefined || file !== undefined ? purpose : `restore backup:${backup}`;
 
 export const describeRequest = (request: Request): string =>
     printable(
-        request.purpose.startsWith("restore")
-            ? `a restore of ${request.backup ?? "a snapshot file"}`
+        request.backup
+            ? `a restore of ${request.file ?? request.backup}`
             : `a recovery from the data of member ${requestedOrdinal(request)}`,
     );
 

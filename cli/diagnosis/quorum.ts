@@ -2,7 +2,7 @@
 import { findArchiver } from "../backups/archiver";
 import { findBackupResults, describeResults } from "../backups/results";
 import { parseReason } from "../cluster/reason";
-import { isFenced, type Member, type View } from "../cluster/view";
+import { findObject, isFenced, type Member, type View } from "../cluster/view";
 import type { Finding } from "./finding";
 
 /** The voters with data that are not fenced, newest first. */
@@ -41,7 +41,7 @@ export function explainQuorum(view: View): Finding {
     }
     const newest = survivors[0]
         ? `\nIf they are gone for good, run: ${cluster.command("recover")}`
-        : "\nIf they are gone for good, see docs/disaster-recovery.md, 'Restore a backup'.";
+        : "\nIf they are gone for good, see docs/disaster-recovery.md, 'Restore'.";
     return {
         id: "no-quorum",
         problem: `No quorum, so reads and writes fail.${indexes.length > 0 ? ` ${indexes.join("; ")}.` : ""}`,
@@ -55,25 +55,14 @@ export function explainQuorum(view: View): Finding {
 function allVolumesLost(view: View): Finding {
     const results = findBackupResults(view);
     const found = { id: "all-volumes-lost", problem: "No member has usable data." };
-    if (findArchiver(view)) {
-        return {
-            ...found,
-            data: "Only the writes that were not archived yet are lost.",
-            next: view.cluster.command("restore --to latest"),
-            manual: "docs/continuous-backups.md, 'Restore to a point in time'",
-        };
+    const manual = "docs/disaster-recovery.md, 'Restore'";
+    if (!findObject(view, "Job", view.cluster.names.replayTemplate) && !results) {
+        const data = "Backups are not enabled, so the data is lost unless you have a snapshot file.";
+        return { ...found, data, next: view.cluster.command("restore FILE"), manual };
     }
-    return results
-        ? {
-              ...found,
-              data: `The writes since the newest backup are lost; ${describeResults(results).split("\n")[0]}.`,
-              next: view.cluster.command("restore backup:latest"),
-              manual: "docs/disaster-recovery.md, 'Restore a backup'",
-          }
-        : {
-              ...found,
-              data: "Backups are not enabled, so the data is lost unless you have a snapshot file.",
-              next: view.cluster.command("restore FILE"),
-              manual: "docs/disaster-recovery.md, 'Restore a snapshot file'",
-          };
+    const data =
+        findArchiver(view) || !results
+            ? "The writes after the newest point in the store are lost. The plan of the restore shows its time."
+            : `The writes since the newest backup are lost; ${describeResults(results).split("\n")[0]}.`;
+    return { ...found, data, next: view.cluster.command("restore"), manual };
 }

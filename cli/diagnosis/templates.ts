@@ -1,16 +1,13 @@
 /** Finds the suspended Jobs that a restore lacks. They look unfinished, so cleanup tools delete them. */
 import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
-import { isContinuous } from "../backups/archiver";
 import { findObject, type View } from "../cluster/view";
 import { Refusal } from "../terminal/errors";
 import type { Found } from "./finding";
 
 export function missingTemplates(view: View): Found {
     const { backup, backupList, restoreTemplate, safetyTemplate, replayTemplate } = view.cluster.names;
-    if (!findObject(view, "ConfigMap", backup)) {
-        return undefined;
-    }
-    const needed = [backupList, restoreTemplate, safetyTemplate, ...(isContinuous(view) ? [replayTemplate] : [])];
+    const hasBackups = findObject(view, "ConfigMap", backup) !== undefined;
+    const needed = [restoreTemplate, ...(hasBackups ? [backupList, safetyTemplate, replayTemplate] : [])];
     const missing = needed.filter((name) => !findObject(view, "Job", name));
     return (
         missing.length > 0 && {

@@ -11,7 +11,7 @@ import {
 } from "../cluster/recovery-request";
 import type { Member, View } from "../cluster/view";
 import { newSnapshotName } from "../support/local-file";
-import { printable, quoted } from "../terminal/output";
+import { quoted } from "../terminal/output";
 import type { Advice, Found } from "./finding";
 
 export const unseen = (view: View): Found =>
@@ -24,12 +24,9 @@ export const unseen = (view: View): Found =>
         manual: "docs/troubleshooting.md, 'Cannot see the members'",
     };
 
-/** The command that created the request, and that continues it. Earlier versions did not record the path of a file. */
-export function resumingCommand({ cluster }: View, { purpose, backup, replays, file = "FILE" }: Request): string {
-    if (backup === undefined) {
-        return cluster.command(purpose.startsWith("restore") ? `restore ${quoted(printable(file))}` : "recover");
-    }
-    return cluster.command(replays ? `restore --to ${quoted(backup)}` : `restore ${quoted(`backup:${backup}`)}`);
+/** The command that created the request, and that continues it. */
+export function resumingCommand({ cluster }: View, { backup, file }: Request): string {
+    return cluster.command(backup === undefined ? "recover" : `restore ${quoted(file ?? `backup:${backup}`)}`);
 }
 
 export function pending(view: View): Found {

@@ -1,6 +1,5 @@
 /** What the plans of `recover` and `restore` share, and how a second run finds the request of the first. */
 import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
-import { relativeSelector } from "../backups/archiver";
 import { byQuorum, cannotSee, isHealthy, isUnseen } from "../cluster/evidence";
 import {
     describeRequest,
@@ -123,10 +122,8 @@ export function awaitsCleanup(view: View, purpose: string): Request | undefined 
 
 /** The restore to clean up after. Once all members have rejoined, "latest" or "10m" means other data, and so a new restore. */
 function unfinishedRestore(view: View, purpose: string): Request | undefined {
-    const [, kind, selector = ""] = /^restore (?:(backup|archive):)?(.*)/s.exec(purpose) ?? [];
-    const isMoving =
-        /^latest$/i.test(selector.trim()) ||
-        (kind === "archive" && !/^\d+$/.test(selector.trim()) && relativeSelector(selector.trim()) !== undefined);
+    const [, selector = ""] = /^restore backup:(.*)/s.exec(purpose) ?? [];
+    const isMoving = selector === "latest" || selector.startsWith("-");
     const mayResume = purpose !== RECOVER && !(isMoving && view.members.every(isHealthy));
     return mayResume ? awaitsCleanup(view, purpose) : undefined;
 }

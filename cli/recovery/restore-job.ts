@@ -1,38 +1,45 @@
 /** Creates the restore Job from the templates that the program publishes. The Job owns its permissions, so they end with it. */
 import type { KubernetesObject, V1Job } from "@kubernetes/client-node";
 
-import { parseLog } from "../../components/etcd-cluster/for-cli";
+import {
+    parseLog,
+    parseRestoreStatus,
+    RESTORE_CONTAINER,
+    restoreScript,
+    SHELL,
+    type RestoreStatus,
+    type RestoreStep,
+    type RestoreVariables,
+} from "../../components/etcd-cluster/for-cli";
 import { inheritedAnnotations } from "../cluster/annotations";
 import type { Cluster } from "../cluster/cluster";
 import { copyPodTemplate } from "../cluster/job-template";
 import { succeeding } from "../cluster/kubectl";
 import { allContainers } from "../cluster/pods";
-import { ownedBy, REQUEST, type Request } from "../cluster/recovery-request";
+import { findRestoreJob, ownedBy, REQUEST, type Request } from "../cluster/recovery-request";
 import { findObject, type View } from "../cluster/view";
-import { refuseWithoutTemplates } from "../diagnosis/templates";
 import { printable } from "../terminal/output";
 
 /** Removes a finished Job whose command was killed. */
 const TTL_SECONDS = 3600;
+/** Well within the times after which scripts/backup/lib/approval.sh takes the command for killed. */
+const ATTENDANCE_MS = 5000;
 
-/** Creates the Job suspended, so that its pod never starts without its permissions. If the command is killed, the Job never runs. */
-export async function startRestoreJob(view: View, request: Request): Promise<void> {
+/** Creates the Job suspended, so that its pod never starts without its permissions. It changes nothing until its request is written. */
+export async function startRestoreJob(view: View, template: string, variables: RestoreVariables): Promise<void> {
     const { cluster } = view;
-    const { restoreNow: name, restoreTemplate, replayTemplate, safetyNow, safetyTemplate } = cluster.names;
-    const { backup, confirmation = "" } = request;
-    refuseWithoutTemplates(view);
-    await deleteRestoreJob(cluster);
-    const copy = copyJobTemplate(view, request.replays ? replayTemplate : restoreTemplate, name, {
-        RECOVERY: request.request,
-        BACKUP_SELECTOR: backup!,
-        CONFIRMATION: confirmation,
-    });
+    const { restoreNow: name, restoreTemplate } = cluster.names;
+    if (findObject(view, "Job", name)) {
+        await deleteRestoreJob(cluster);
+    }
+    const copy = copyJobTemplate(view, template, name, { ...variables });
     const { annotations } = copy.metadata!;
-    copy.metadata!.annotations = { ...annotations, [REQUEST]: request.request };
+    copy.metadata!.annotations = { ...annotations, [REQUEST]: variables.RECOVERY };
     copy.spec!.ttlSecondsAfterFinished = TTL_SECONDS;
     const job = await cluster.write(copy);
     const account = job.spec!.template.spec!.serviceAccountName;
     const rbac = "rbac.authorization.k8s.io";
+    const metadata = { name, labels: job.metadata!.labels, annotations, ownerReferences: ownedBy(job) };
     const owned = [
         ...(account === name
             ? [{ apiVersion: "v1", kind: "ServiceAccount", automountServiceAccountToken: false }]
@@ -43,24 +50,22 @@ export async function startRestoreJob(view: View, request: Request): Promise<voi
             roleRef: { apiGroup: rbac, kind: "Role", name: restoreTemplate },
             subjects: [{ kind: "ServiceAccount", name: account, namespace: cluster.namespace }],
         },
-        ...(confirmation
-            ? [copyJobTemplate(view, safetyTemplate, safetyNow, { REASON: `before a rollback to ${confirmation}` })]
-            : []),
-    ] as KubernetesObject[];
-    for (const object of owned) {
-        const metadata = {
-            name,
-            labels: job.metadata!.labels,
-            annotations,
-            ...object.metadata,
-            ownerReferences: ownedBy(job),
-        };
-        await cluster.write({ ...object, metadata });
-    }
+    ];
+    await Promise.all(owned.map((object) => cluster.write<KubernetesObject>({ ...object, metadata })));
     await succeeding(
         cluster.kubectl.run(["patch", "job", name, "--type=merge", '--patch={"spec":{"suspend":false}}']),
         `start Job ${name}`,
     );
+}
+
+/** Creates the suspended Job that the restore Job resumes once it has stopped the writes. */
+export async function createSafetyJob(view: View, request: Request): Promise<void> {
+    const { safetyTemplate, safetyNow } = view.cluster.names;
+    const copy = copyJobTemplate(view, safetyTemplate, safetyNow, {
+        REASON: `before a rollback to ${request.confirmation!}`,
+    });
+    copy.metadata!.ownerReferences = ownedBy(findRestoreJob(view, request)!);
+    await view.cluster.write(copy);
 }
 
 /** A suspended copy of a template, with these values for the variables that it has. */
@@ -86,12 +91,39 @@ export async function deleteRestoreJob({ kubectl, names }: Cluster): Promise<voi
     await remove(`job/${name}`, `job/${safetyNow}`, `rolebinding/${name}`, `serviceaccount/${name}`);
 }
 
+/** The arguments of kubectl that run a step in the Job's pod. */
+export const inRestoreJob = ({ names }: Cluster, request: string, step: RestoreStep): string[] => [
+    "exec",
+    ...(step === "receive" ? ["--stdin"] : []),
+    `job/${names.restoreNow}`,
+    `--container=${RESTORE_CONTAINER}`,
+    "--pod-running-timeout=1s",
+    "--",
+    SHELL,
+    ...restoreScript(request, step),
+];
+
+/** Undefined while the Job has no pod that answers. */
+export async function fetchRestoreStatus(cluster: Cluster, request: string): Promise<RestoreStatus | undefined> {
+    const { stdout, stderr } = await cluster.kubectl.run(inRestoreJob(cluster, request, "status"));
+    if (/forbidden/i.test(stderr)) {
+        throw new Error(`this command needs the permission pods/exec: ${printable(stderr.trim())}`);
+    }
+    return parseRestoreStatus(stdout);
+}
+
+/** Shows the Job, as long as `work` lasts, that this command is still there. */
+export async function attending<T>(cluster: Cluster, request: string, work: () => Promise<T>): Promise<T> {
+    const timer = setInterval(() => void fetchRestoreStatus(cluster, request).catch(() => {}), ATTENDANCE_MS);
+    return work().finally(() => clearInterval(timer));
+}
+
 /** What the restore Job has logged so far. */
 export async function fetchRestoreProgress({ kubectl, names }: Cluster): Promise<string[]> {
     const { stdout } = await kubectl.run([
         "logs",
         `job/${names.restoreNow}`,
-        "--container=place",
+        `--container=${RESTORE_CONTAINER}`,
         "--pod-running-timeout=1s",
     ]);
     return parseLog(stdout).map(({ text }) => printable(text.replace(/^waiting: */, "")));

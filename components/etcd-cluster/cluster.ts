@@ -158,6 +158,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const { backupPrepared, storeChecked, backedUp } = registerBackups(
             context,
             token,
+            clients,
             { prepared },
             (): After<"rolledOut"> => ({ rolledOut }),
         );
@@ -174,7 +175,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
             storageChecked,
         });
         const applied = [pulumi.output(resumption.removeUndesired(statefulSet).then(() => statefulSet))];
-        const restored = registerRestore(context, token, recovery, { applied, backupPrepared });
+        const restored = registerRestore(context, token, recovery, clients, { applied, backupPrepared });
         const { rolledOut, version } = registerRollout(
             context,
             { ...generated, ...members, statefulSet, clients },

@@ -7,6 +7,7 @@ export * from "./contract/log-lines";
 export * from "./contract/pod-report";
 export * from "./contract/reason-codes";
 export type * from "./contract/requests";
+export * from "./contract/restore-job";
 export * from "./contract/shared-constants";
 export * from "./contract/version";
 export * from "./names";
@@ -15,7 +16,7 @@ export { formatMi, largestQuota, memoryFor, volumeSizeFor } from "./settings/for
 export { DEFAULT_IMAGES, ETCD_REPOSITORY, FORMAT_5_IMAGES } from "./settings/formats/default-images";
 export { flagConflicts, flagProblem, requiresTls } from "./settings/formats/flags";
 export { confirmationCommand, deletionArguments, keepCommand } from "./settings/formats/kept-volumes";
-export { backupSelector, pointSelector } from "./settings/formats/recovery-points";
+export { pointSelector } from "./settings/formats/recovery-points";
 export { withDefaultResources } from "./settings/formats/resources";
 export { confirmationOf, type StorageTarget } from "./settings/formats/storage-target";
 export { TESTED_VERSIONS, versionOfImage } from "./settings/formats/versions";

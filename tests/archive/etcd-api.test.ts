@@ -8,7 +8,7 @@ import { loginChanges, readLogins } from "../../archiver/etcd/logins";
 import { NUL } from "../../etcd-client/messages";
 import { SnapshotFile, type Change } from "../../etcd-client/snapshot-file";
 import { Compacted, Watch } from "../../archiver/record/watch";
-import { downloadSnapshot } from "../../cli/features/migrate/chart/tunnel";
+import { downloadSnapshot } from "../../cli/backups/snapshot-file";
 import { sandboxRoot } from "../../tools/test-runner/sandbox";
 import { Members, VERSIONS } from "../support/archive/members";
 

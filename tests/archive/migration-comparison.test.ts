@@ -6,7 +6,7 @@ import type { KeyValue } from "../../etcd-client/messages";
 import { all } from "../../cli/backups/archiver";
 import { compareKeys, deleteUnchanged, findEndedLeases, listKeys } from "../../cli/features/migrate/chart/differences";
 import { isFrozen, setFrozen } from "../../cli/features/migrate/chart/freeze";
-import { downloadSnapshot } from "../../cli/features/migrate/chart/tunnel";
+import { downloadSnapshot } from "../../cli/backups/snapshot-file";
 import { Members, VERSIONS } from "../support/archive/members";
 import { waitFor } from "../support/shell/wait";
 

@@ -12,7 +12,7 @@ import { planReplacement } from "../member/plan";
 import { planReclaim } from "../reclaim/plan";
 import { planRecovery } from "../recover/plan";
 import { planRestart } from "../restart/plan";
-import { planRestore } from "../restore/plan";
+import { checkRestore } from "../restore/plan";
 
 export function advise(view: View, warnings: CoreV1Event[], now = new Date()): Finding[] {
     const findRefusal = refusals(view);
@@ -59,17 +59,20 @@ function refusals(view: View): (line: string) => Refusal | undefined {
     };
 }
 
-/** Maps each command that the doctor may print to its planner. The doctor does not read the store, so a source has no size. */
+/** Maps each command that the doctor may print to its planner. The doctor does not read the store, so it checks only the cluster. */
 function planners(view: View): Map<string, () => unknown> {
     const all = new Map<string, () => unknown>();
     const add = (words: string, planner: () => unknown) => all.set(view.cluster.command(words), planner);
     const recover = (member?: number) => () => resumable(view, RECOVER, { member }) ?? planRecovery(view, { member });
-    const restore = (isFile: boolean) => () => planRestore(view, { name: "", text: "", isFile }, {});
+    const restore =
+        (given?: string, isFile = false) =>
+        () =>
+            checkRestore(view, { given, isFile }, {});
     add("reclaim", () => planReclaim(view));
     add("recover", recover());
-    add("restore backup:latest", restore(false));
-    add("restore --to latest", restore(false));
-    add("restore FILE", restore(true));
+    add("restore", restore());
+    add("restore backup:latest", restore("backup:latest"));
+    add("restore FILE", restore("FILE", true));
     for (const { ordinal } of view.members) {
         add(`restart ${ordinal}`, () => planRestart(view, ordinal));
         add(`member replace ${ordinal}`, () => planReplacement(view, ordinal));
@@ -79,7 +82,7 @@ function planners(view: View): Map<string, () => unknown> {
     if (request && findPendingRequest(view)) {
         all.delete(resumingCommand(view, request));
     } else if (request?.backup) {
-        all.set(resumingCommand(view, request), restore(false));
+        all.set(resumingCommand(view, request), restore(request.backup, request.file !== undefined));
     }
     return all;
 }

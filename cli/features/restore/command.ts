@@ -10,12 +10,12 @@ export function addRestore(program: Command): void {
         add(
             program,
             "restore",
-            "Replaces all data with a backup, an earlier point or a snapshot file. The source is backup:latest, backup:TIME for the newest up to that time, backup:NAME or a local file. Only a cluster that still serves gets a safety backup first.",
+            "Replaces all data, after it has tested the source and shown its plan. The source is a snapshot file, backup:latest, backup:TIME or backup:NAME. After a loss it needs none, and takes the newest point. A cluster that serves gets a safety copy first.",
             [
-                "restore backup:latest",
+                "restore",
                 "restore snapshot.db",
-                "restore --to latest",
-                "restore --prefix /orders/ --to 2026-11-27T03:00:00Z",
+                "restore backup:2026-11-27T03:00:00Z",
+                "restore --prefix /orders/ --to 4711",
             ],
             restore,
         ).addOption(memberOption("any that runs")),
@@ -23,10 +23,14 @@ export function addRestore(program: Command): void {
         .argument("[source]")
         .option(
             "--to <point>",
-            "instead of a source, a point of the continuous backups: latest, a time with its zone, a duration before now such as 10m, a revision, or a name from backup list",
+            "instead of a source, an exact point: latest, a time with its zone, a duration before now such as 10m, a revision, or a name from backup list",
         )
         .option(
             "--prefix <prefix>",
-            "restore only the keys that start with this, while the cluster keeps serving. It takes --to, or the file of an earlier run to undo",
+            "restore only the keys that start with this, while the cluster keeps serving. It takes any source, a revision that etcd still has, or the file of an earlier run to undo",
+        )
+        .option(
+            "--users",
+            "on a serving cluster, take the source's users and roles instead of keeping the current ones",
         );
 }

@@ -1,5 +1,6 @@
-/** The plan of `restore`. */
-import { BARE_DATABASE } from "../../backups/snapshot-forms";
+/** The plan of `restore`. The Job has checked the source; this checks the cluster. */
+import type { PreparedRestore } from "../../../components/etcd-cluster/for-cli";
+import { describeRequest, findPendingRequest, findRestoreJob } from "../../cluster/recovery-request";
 import {
     findObject,
     hasAlarm,
@@ -12,79 +13,132 @@ import {
 import { volumeDeletion } from "../../cluster/wait";
 import { isLost } from "../../diagnosis/quorum";
 import { refuseWithoutTemplates } from "../../diagnosis/templates";
+import { resumingCommand } from "../../diagnosis/unfinished";
 import {
     completePlan,
     hasQuorum,
+    joinNames,
     newerWritesOn,
     refuseForeignVolumes,
     refuseMissingObjects,
     type RecoveryOptions,
 } from "../../recovery/plan";
+import { safetyCopyName } from "../../recovery/safety-copy";
 import { Refusal } from "../../terminal/errors";
+import { quoted } from "../../terminal/output";
 import type { Plan, Step } from "../../terminal/plan";
-import { refuseUnlessFitting } from "./space";
+import { describeRestore } from "./description";
+import type { Source } from "./source";
 
-/** A backup, a point of the continuous backups, or the hash of a local file. */
-export interface Source {
-    name: string;
-    text: string;
-    isFile: boolean;
-    isBareDatabase?: boolean;
-    /** In bytes. A point's size is known only after its replay. */
-    size?: number;
-}
-
-/** Runs the checks that do not need the store. Returns whether the restore is a rollback. */
-export function checkRestore(view: View, isFile: boolean): boolean {
-    const { names } = view.cluster;
-    const isRollback = hasQuorum(view);
+/** Runs the checks that do not need the source's data. Returns the member to restore on. */
+export function checkRestore(view: View, source: Pick<Source, "given" | "isFile">, options: RecoveryOptions): Member {
+    const { cluster } = view;
+    const serves = hasQuorum(view);
     refuseMissingObjects(view);
-    const pulumis = findObject(view, "Job", names.restore);
-    if (pulumis && !jobEndCondition(pulumis)) {
-        throw new Refusal(`pulumi up has started a restore, in Job ${names.restore}. Wait for it, or delete that Job.`);
-    }
-    if (isFile && isRollback) {
+    refuseIfRestoring(view);
+    refuseWithoutTemplates(view);
+    if (!source.isFile && !findObject(view, "Job", cluster.names.replayTemplate)) {
         throw new Refusal(
-            "the cluster has a quorum, and only a backup can replace a serving cluster's data. Restore the file into a new stack.",
+            `this cluster has neither backup nor recoverStore set, so it can restore only a file: ${cluster.command("restore FILE")}. See docs/disaster-recovery.md, 'Restore'.`,
         );
-    }
-    if (!isFile) {
-        refuseWithoutTemplates(view);
-    }
-    if (!isFile && !findObject(view, "Job", names.restoreTemplate)) {
-        throw new Refusal("backups are not enabled for this cluster. See docs/backups.md, 'Enable backups'.");
     }
     if (hasAlarm(view, "CORRUPT")) {
         throw new Refusal(
             "under alarm CORRUPT no safety backup is possible. See docs/troubleshooting.md, 'Alarm CORRUPT'.",
         );
     }
-    return isRollback;
+    if (source.given === undefined) {
+        refuseUnlessLost(view, serves, options);
+    }
+    const target = chooseRestoreTarget(view, options);
+    refuseForeignVolumes(view, view.state?.formed ? [target] : view.members);
+    // Refuses a wrong --replace before the Job starts.
+    completePlan(view, options, [], []);
+    return target;
 }
 
+/** Two restores cannot share the Job's name, and a dry run must not end the one that runs. */
+export function refuseIfRestoring(view: View): void {
+    const { cluster } = view;
+    const { restore, restoreNow } = cluster.names;
+    const pulumis = findObject(view, "Job", restore);
+    if (pulumis && !jobEndCondition(pulumis)) {
+        throw new Refusal(`pulumi up has started a restore, in Job ${restore}. Wait for it, or delete that Job.`);
+    }
+    const pending = findPendingRequest(view);
+    const job = pending && findRestoreJob(view, pending);
+    if (job?.spec?.suspend === false && !jobEndCondition(job)) {
+        const cancel = cluster.kubectlCommand(`patch job ${restoreNow} -p ${quoted('{"spec":{"suspend":true}}')}`);
+        throw new Refusal(
+            `another request is running: ${describeRequest(pending!)}.\nTo follow it: ${resumingCommand(view, pending!)}\nTo stop it: ${cancel}`,
+        );
+    }
+}
+
+const findSurvivor = ({ members }: View): Member | undefined =>
+    members.find((member) => member.report && !isLost(member) && !isFromOtherNamespace(member));
+
+const findSilent = ({ members }: View, { replace = [] }: RecoveryOptions): Member[] =>
+    members.filter(({ report, claim, ordinal }) => !report && claim && !replace.includes(ordinal));
+
+/** Without a source, the user means the newest data. That is in the store only if no member can have any. */
+function refuseUnlessLost(view: View, serves: boolean, options: RecoveryOptions): void {
+    const { cluster } = view;
+    if (serves) {
+        throw new Refusal(
+            `the cluster serves, so name the source that is to replace its data: a snapshot file, backup:TIME, or one from ${cluster.command("backup list")}`,
+        );
+    }
+    const survivor = findSurvivor(view);
+    if (survivor) {
+        throw new Refusal(
+            `${survivor.name} still has data, which may be newer than the store's. Only if that data is unusable, run ${cluster.command("restore backup:latest")}.`,
+            cluster.command("recover"),
+        );
+    }
+    const silent = findSilent(view, options);
+    if (silent.length > 0) {
+        const ordinals = [...(options.replace ?? []), ...silent.map(({ ordinal }) => ordinal)].sort().join();
+        throw new Refusal(
+            `no pod answers for ${joinNames(silent)}, whose disk may hold newer data than the store. If a pod returns with data, run ${cluster.command("recover")}. If the disks are gone for good, run ${cluster.command(`restore --replace ${ordinals}`)}`,
+        );
+    }
+}
+
+/** `request` is the one that the Job has prepared the data for. */
 export function planRestore(
     view: View,
     source: Source,
+    prepared: PreparedRestore,
+    request: string,
     options: RecoveryOptions,
-): Plan & { target: Member; isRollback: boolean } {
-    const isRollback = checkRestore(view, source.isFile);
-    const target = chooseRestoreTarget(view, options);
-    refuseForeignVolumes(view, view.state?.formed ? [target] : view.members);
-    if (source.size !== undefined) {
-        refuseUnlessFitting(view, target, source.size, source.isFile);
+): Plan & { target: Member } {
+    const { cluster } = view;
+    const target = checkRestore(view, source, options);
+    const isRollback = prepared.current !== undefined;
+    const job = findRestoreJob(view, { request });
+    if (!job || jobEndCondition(job)) {
+        throw new Refusal("the plan has expired, or another restore has replaced it. Run the command again.");
     }
-    const survivor = view.members.find((member) => member.report && !isLost(member) && !isFromOtherNamespace(member));
-    const silent = view.members.filter(
-        (member) => !member.report && member !== target && !options.replace?.includes(member.ordinal),
-    );
+    if (isRollback !== hasQuorum(view)) {
+        throw new Refusal(
+            `the cluster has ${isRollback ? "lost" : "gained"} its quorum meanwhile. Run the command again.`,
+        );
+    }
+    if (source.given === undefined && prepared.newer !== undefined) {
+        throw new Refusal(
+            `this stack's own store has newer data than recoverStore. For the older data, run ${cluster.command(`restore backup:${prepared.name}`)}.`,
+            cluster.command(`restore backup:${prepared.newer}`),
+        );
+    }
+    const survivor = findSurvivor(view);
     const text = [
-        `This replaces all data with ${source.text}. All later writes are lost.`,
-        source.isBareDatabase && BARE_DATABASE,
+        ...describeRestore(view, source, prepared),
         isRollback
-            ? "The cluster is serving. Client writes are stopped and a safety backup is taken, and then all members restart."
+            ? describeStop(prepared, safetyCopyName(cluster, request))
             : survivor &&
-              `${survivor.name} still has data, which is probably newer. To use that instead: ${view.cluster.command("recover")}`,
-        ...(isRollback ? [] : newerWritesOn(silent)),
+              `${survivor.name} still has data, which is probably newer. To use that instead: ${cluster.command("recover")}`,
+        ...(isRollback ? [] : newerWritesOn(findSilent(view, options).filter((member) => member !== target))),
         !target.report && `No pod answers, so the PVC of ${target.name} is deleted first, with any newer writes on it.`,
     ].filter((line) => typeof line === "string");
     const steps: Step[] = [
@@ -92,12 +146,21 @@ export function planRestore(
         {
             action: isRollback ? "roll-back" : "restore",
             member: target.name,
-            source: source.name,
+            source: prepared.name,
             clusterId: view.state?.formed,
         },
     ];
     const replace = options.replace?.filter((ordinal) => ordinal !== target.ordinal);
-    return { ...completePlan(view, { replace }, text, steps), target, isRollback };
+    return { ...completePlan(view, { replace }, text, steps), target };
+}
+
+function describeStop({ safety }: PreparedRestore, file: string): string {
+    const kept = {
+        store: "a safety backup is taken",
+        file: `the current data is saved to ${file}, unencrypted`,
+        none: "it is checked that there is still no key",
+    };
+    return `The cluster is serving. Client writes are stopped, ${kept[safety]}, and then all members restart.`;
 }
 
 /** A running member, by preference one with an empty volume. A pod that cannot run must get a new volume first. */

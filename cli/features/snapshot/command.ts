@@ -46,6 +46,7 @@ async function uploadSnapshot(cluster: Cluster, options: Options, file: string):
     const member = memberAt(await readView(cluster), options.member ?? 0);
     const where = `${member.name}:${await upload(cluster, member, plain, snapshot)}`;
     print(options, { file: where, ...snapshot }, `uploaded ${path.basename(file)} to ${where}`);
-    log(`To restore it with Pulumi, set recoverFrom to ${member.ordinal} and recoverSnapshot to ${UPLOADED}.`);
+    const ordinal = member.ordinal === 0 ? "" : ` and recoverFrom to ${member.ordinal}`;
+    log(`To restore it with Pulumi, set recoverSnapshot to ${UPLOADED}${ordinal}.`);
     return EXIT.ok;
 }

@@ -21,12 +21,6 @@ export interface PodReport extends EtcdReport {
     clusterId?: string;
     generation?: string;
     freeBytes: number;
-    /** Quarantined data, which any restore may delete. */
-    spareBytes?: number;
-    /** The size of the largest backup that can be restored here. */
-    backupSpaceBytes: number;
-    /** The size of an uploaded snapshot file, which only the next upload replaces. */
-    uploadBytes?: number;
     certificateBegins?: Date;
     certificateEnds?: Date;
     /** The expiry of the CA that signed the member's certificate. */
@@ -82,9 +76,6 @@ export function parseReport(record: string): PodReport | undefined {
         clusterId: text("clusterId"),
         generation: text("generation"),
         freeBytes: number("freeBytes"),
-        spareBytes: number("spareBytes"),
-        backupSpaceBytes: number("backupSpaceBytes"),
-        uploadBytes: number("uploadBytes"),
         ...parseEtcdReport(record),
         ...parseExpiries(text("certificates") ?? ""),
     };

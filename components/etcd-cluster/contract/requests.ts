@@ -1,4 +1,5 @@
 /** What Pulumi and the command request of the pods. Each has its own ConfigMap, which the pods only read. */
+import type { Safety } from "./restore-job";
 
 /** `ORDINAL NONCE` recovers from that member's data. `ORDINAL NONCE FILE` restores a snapshot file on its volume. */
 export type RecoveryRequest = string;
@@ -29,15 +30,16 @@ export interface CommandRequest {
     "valid-for": string;
     /** Pulumi's request when this one was written, or empty. That request never counts again. */
     supersedes: string;
-    /** The Unix time by which the recovery must have begun. The member or the restore Job checks it too. */
+    /** The Unix time by which a recovery must have begun. The member checks it too. A restore is bound by its Job. */
     expires?: string;
+    /** For a restore, `SOURCE@CLUSTER_ID` as the Job published it with the plan that the user confirmed. */
+    confirmation?: string;
     /** What the user asked for. The same command continues this request instead of creating another. No pod reads this or what follows. */
     purpose: string;
-    /** The backup to restore, and the confirmation if the restore is a rollback. */
+    /** For a restore, the name of its source. */
     backup?: string;
-    confirmation?: string;
-    /** The path of a snapshot file on the machine that ran the command. Only the doctor reads it. */
+    /** The path of a snapshot file on the machine that ran the command. */
     file?: string;
-    /** Set if `backup` names a point of the continuous backups. */
-    replays?: "yes";
+    /** Where a restore keeps the keys that it replaces. */
+    safety?: Safety;
 }

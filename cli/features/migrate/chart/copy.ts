@@ -2,7 +2,7 @@
 import * as fs from "fs";
 
 import { poll, COPY_NAME } from "../../../../components/etcd-cluster/for-cli";
-import { upload } from "../../../backups/snapshot-file";
+import { downloadSnapshot, upload } from "../../../backups/snapshot-file";
 import type { Cluster } from "../../../cluster/cluster";
 import { succeeding } from "../../../cluster/kubectl";
 import { memberAt, readView, type View } from "../../../cluster/view";
@@ -12,7 +12,6 @@ import { alarmProblems } from "./chart-changes";
 import { isFrozen, setFrozen, withSource } from "./freeze";
 import { readProgress, record, type Migration } from "./progress";
 import { readPods, readStatefulSet } from "./source";
-import { downloadSnapshot } from "./tunnel";
 import { OutdatedCopy, verifyCopy } from "./verification";
 
 const POLL_MS = 3000;

@@ -1,12 +1,10 @@
 /** What a migration reads through `kubectl port-forward`. etcdctl would need space in the pod for a snapshot. */
-import * as fs from "fs";
 import * as http from "http";
 import * as https from "https";
 import { text } from "stream/consumers";
 
 import type { Connection } from "../../../../etcd-client/connection";
-import { receiveSnapshot } from "../../../../etcd-client/snapshot-stream";
-import { checkSnapshot, type Snapshot } from "../../../backups/snapshot-file";
+import { downloadSnapshot } from "../../../backups/snapshot-file";
 import { tlsOptions, withMember, type Access } from "../../../cluster/connection";
 import type { View } from "../../../cluster/view";
 import { newSnapshotName } from "../../../support/local-file";
@@ -20,19 +18,6 @@ export function fetchMetrics(access: Access, { url }: Connection): Promise<strin
             .get(`${url}/metrics`, options, (answer) => resolve(text(answer)))
             .on("error", reject);
     });
-}
-
-/** Saves a snapshot. The file gets its name only once its hash has been checked. */
-export async function downloadSnapshot(etcd: Connection, file: string): Promise<Snapshot> {
-    const part = `${file}.part`;
-    try {
-        await receiveSnapshot(etcd, fs.createWriteStream(part, { mode: 0o600, flush: true }));
-        const snapshot = await checkSnapshot(part);
-        fs.renameSync(part, file);
-        return snapshot;
-    } finally {
-        fs.rmSync(part, { force: true });
-    }
 }
 
 /** Saves the new members' data in the working directory, and returns the file's name. */

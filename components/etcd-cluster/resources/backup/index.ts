@@ -3,8 +3,9 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import { backupMetricsLabelsOf, namesOf } from "../../names";
-import { requestedBackup, requestedPoint } from "../../settings/formats/recovery-points";
 import { isSet, type Options } from "../../settings/options";
+import type { Clients } from "../clients";
+import { needsRestoreJob } from "../recovery/request";
 import { allOf, type After, type Context, type Stage } from "../shared/context";
 import { unforcedMetadata, WRITTEN_BY_PODS } from "../shared/metadata";
 import { registerAccess } from "../shared/rbac";
@@ -15,7 +16,7 @@ import { backupCronJob } from "./cron-job";
 import { backupGate, beforeChangeJob } from "./gate";
 import { backupMetrics } from "./metrics";
 import { identityPolicy, metricsPolicy } from "./policies";
-import { backupAccess, restoreAccess } from "./rbac";
+import { backupAccess, hasSafetyJob, restoreAccess } from "./rbac";
 import { restoreJob, safetyBackupJob } from "./restore";
 import { backupListJob, backupVolumeJob, storeCheckJob } from "./store-jobs";
 import { mayOwnVolume } from "./store-pod";
@@ -44,32 +45,35 @@ export function backupLocation({ name, backup }: Options<"backup">): string | un
 export function registerBackups(
     context: Context,
     token: pulumi.Output<string>,
+    clients: Clients,
     after: After<"prepared">,
     later: () => After<"rolledOut">,
 ): After<"backupPrepared" | "storeChecked" | "backedUp"> {
     const { name, options, parent } = context;
-    if (!options.layout.backup) {
-        return { backupPrepared: [], storeChecked: [], backedUp: [] };
-    }
-    const backupPrepared = [
-        registerScripts(context, "backup"),
-        ...registerAccess(`${name}-backup`, backupAccess(options), parent),
-        new k8s.core.v1.ConfigMap(`${name}-backup`, backupResults(options), { parent, ...WRITTEN_BY_PODS }),
-    ];
-    if (options.layout.backup.isContinuous || requestedPoint(options.recoverSnapshot) !== undefined) {
+    const backupPrepared = [registerScripts(context, "backup")];
+    if (options.layout.backup ?? options.layout.recoverStore) {
         backupPrepared.push(registerFiles(context, bundle()));
     }
     const identity = identityPolicy(options);
     if (identity) {
         backupPrepared.push(new k8s.networking.v1.NetworkPolicy(`${name}-backup-identity`, identity, { parent }));
     }
+    if (!options.layout.backup) {
+        const dependsOn = [...allOf({ ...after, backupPrepared }), ...clients.userList];
+        registerRestoreTemplates(context, token, clients.logins, dependsOn);
+        return { backupPrepared, storeChecked: [], backedUp: [] };
+    }
+    backupPrepared.push(
+        ...registerAccess(`${name}-backup`, backupAccess(options), parent),
+        new k8s.core.v1.ConfigMap(`${name}-backup`, backupResults(options), { parent, ...WRITTEN_BY_PODS }),
+    );
     if (mayOwnVolume(options)) {
         backupPrepared.push(
             registerJob(context, "backup-volume", backupVolumeJob(options, token), [...backupPrepared]),
         );
     }
     const dependsOn = allOf({ ...after, backupPrepared });
-    const { storeChecked, moved } = registerStoreUsers(context, token, dependsOn, later);
+    const { storeChecked, moved } = registerStoreUsers(context, token, clients, dependsOn, later);
     new k8s.apps.v1.Deployment(`${name}-backup-metrics`, backupMetrics(options, token), { parent, dependsOn });
     if (isSet(options, "monitoringNamespace")) {
         const policy = metricsPolicy(options, namesOf(options.name).backupMetrics, backupMetricsLabelsOf(options.name));
@@ -96,6 +100,7 @@ export function registerBackups(
 function registerStoreUsers(
     context: Context,
     token: pulumi.Output<string>,
+    clients: Clients,
     prepared: Stage,
     later: () => After<"rolledOut">,
 ): { storeChecked: Stage; moved: Stage } {
@@ -118,7 +123,7 @@ function registerStoreUsers(
     const dependsOn = [...prepared, ...ifMoving(storeChecked)];
     const users = [
         registerJob(context, "backup-list", backupListJob(options, token), dependsOn),
-        ...registerRestoreTemplates(context, token, dependsOn),
+        ...registerRestoreTemplates(context, token, clients.logins, [...dependsOn, ...clients.userList]),
         ...(isContinuous ? [registerArchiver(context, token, dependsOn)] : []),
     ];
     return { storeChecked, moved: ifMoving(users) };
@@ -135,32 +140,24 @@ export function registerBackupSchedule(
     }
 }
 
-/** Registers the restore Job while `recoverSnapshot` names a backup. The rollout waits for it, to find the data to recover from. */
+/** Registers the restore Job while `recoverSnapshot` is set. The rollout waits for it. */
 export function registerRestore(
     context: Context,
     token: pulumi.Output<string>,
     request: pulumi.Output<string> | undefined,
+    clients: Clients,
     after: After<"applied" | "backupPrepared">,
 ): Stage {
     const { name, options, parent } = context;
-    const { layout, recoverFrom, recoverSnapshot } = options;
-    const point = requestedPoint(recoverSnapshot);
-    const backupName = point ?? requestedBackup(recoverSnapshot);
-    if (!layout.backup || recoverFrom === undefined || !request || backupName === undefined) {
+    if (!needsRestoreJob(options.recoverSnapshot)) {
         return [];
     }
-    const own = registerAccess(`${name}-restore`, restoreAccess(options, recoverFrom), parent);
-    if (isSet(options, "confirmRollback")) {
+    const own = registerAccess(`${name}-restore`, restoreAccess(options, options.recoverFrom!), parent);
+    if (hasSafetyJob(options)) {
         own.push(registerJob(context, "safety-backup", safetyBackupJob(options, token), allOf(after)));
     }
-    return [
-        registerJob(
-            context,
-            "restore",
-            restoreJob(options, token, { backupName, request, replays: point !== undefined }),
-            [...allOf(after), ...own],
-        ),
-    ];
+    const job = restoreJob(options, token, request!, clients.logins);
+    return [registerJob(context, "restore", job, [...allOf(after), ...clients.userList, ...own])];
 }
 
 const registerJob = (

@@ -19,9 +19,12 @@ const GKE_METADATA_SERVER = [
  * no policy is needed. Azure's workload identity uses no agent.
  */
 export function identityPolicy(options: Options): k8s.networking.v1.NetworkPolicyArgs | undefined {
-    const { store, hasIdentity } = options.layout.backup!;
-    const egress = store === "gcs" ? GKE_METADATA_SERVER : store === "s3" ? EKS_POD_IDENTITY : undefined;
-    if (options.egress !== "restricted" || !hasIdentity || !egress) {
+    const stores = [options.layout.backup, options.layout.recoverStore].map((each) => each?.hasIdentity && each.store);
+    const egress = [
+        ...(stores.includes("s3") ? EKS_POD_IDENTITY : []),
+        ...(stores.includes("gcs") ? GKE_METADATA_SERVER : []),
+    ];
+    if (options.egress !== "restricted" || egress.length === 0) {
         return undefined;
     }
     return {

@@ -13,6 +13,7 @@ import {
     type Access,
     type Rules,
 } from "../shared/rbac";
+import { borrowedAccount } from "./restore-pod";
 import { backupAccount, mayOwnVolume, withBackup } from "./store-pod";
 
 const patching = (jobs: string[]): Rules => (jobs.length === 0 ? [] : [rule("jobs.batch", ["get", "patch"], jobs)]);
@@ -49,31 +50,30 @@ export function backupAccess(options: Options): Access {
 /**
  * The restore Job reads the same objects as the rollout, so that it can report why the target member is not running.
  * For that one member it may also exec into the pod to copy the snapshot, resize the PVC, and delete an outdated pod.
- * It may end its own Job. For a confirmed rollback it may also resume the safety backup and tell the
- * members to stop. The Role exists only while a restore is requested.
+ * It may end its own Job, tell serving members to stop, and for a confirmed rollback resume the safety backup.
+ * The Role exists only while a restore is requested.
  */
 export function restoreAccess(options: Options, recoverFrom: number): Access {
     const { restore, safetyBackup } = namesOf(options.name);
-    const rules = restoreRules(
-        options,
-        [recoverFrom],
-        restore,
-        isSet(options, "confirmRollback") ? safetyBackup : undefined,
-    );
+    const rules = restoreRules(options, [recoverFrom], restore, hasSafetyJob(options) ? safetyBackup : undefined);
     const { account, role, binding } = access(options, restore, rules);
-    return options.layout.backup?.hasIdentity
-        ? { role, binding: { ...binding, subjects: [subjectOf(options, withBackup(options, [], backupAccount))] } }
-        : { account, role, binding };
+    const borrowed = borrowedAccount(options);
+    return borrowed === undefined
+        ? { account, role, binding }
+        : { role, binding: { ...binding, subjects: [subjectOf(options, borrowed)] } };
 }
 
-/** `safetyJob` is set if the restore may be a rollback. */
+export const hasSafetyJob = (options: Options): boolean =>
+    options.layout.backup !== undefined && isSet(options, "confirmRollback");
+
+/** `safetyJob` is set if the restore may take a safety backup. */
 export function restoreRules(options: Options, ordinals: number[], job: string, safetyJob?: string): Rules {
     const { statefulSet, clusterState, backup } = namesOf(options.name);
     const target = ordinals.map((ordinal) => `${statefulSet}-${ordinal}`);
     return [
         ...desiredStateRules(options),
         REVISION_RULE,
-        rule("configmaps", ["get"], [clusterState]),
+        rule("configmaps", ["get", "patch"], [clusterState]),
         rule("pods", ["get"], allPodNames(options)),
         rule("persistentvolumeclaims", ["get"], allPvcNames(options)),
         EVENT_RULE,
@@ -86,8 +86,6 @@ export function restoreRules(options: Options, ordinals: number[], job: string, 
             target.map((pod) => `${PVC_TEMPLATE}-${pod}`),
         ),
         ...patching([job]),
-        ...(safetyJob === undefined
-            ? []
-            : [rule("configmaps", ["get", "patch"], [clusterState, backup]), ...patching([safetyJob])]),
+        ...(safetyJob === undefined ? [] : [rule("configmaps", ["get", "patch"], [backup]), ...patching([safetyJob])]),
     ];
 }

@@ -11,7 +11,7 @@ import { canonicalSize, parseQuantity } from "../../settings/values/quantity";
 import { JOB_KEYS, jobPod, scriptContainer, volumesOf, type JobPod, type JobRole } from "../pods/job-pod";
 import type { Variables } from "../pods/variables";
 import { rootLoginMounts, scriptMounts, SECRET_MODE } from "../pods/volumes";
-import { storeEnvironment, storeSecret, VOLUME_DIR } from "./store";
+import { storeEnvironment, storeSecret, VOLUME_DIR, type Store } from "./store";
 
 type Container = k8s.types.input.core.v1.Container;
 type Mount = k8s.types.input.core.v1.VolumeMount;
@@ -33,6 +33,8 @@ export const RESTORING_KEYS = [...JOB_KEYS, "resources", "quotaBackendBytes"] as
 type WithBackup<Keys extends readonly OptionKey[]> = OptionsIn<Keys> & { backup: Backup };
 export type StoreOptions = WithBackup<typeof JOB_KEYS>;
 export type RestoringOptions = WithBackup<typeof RESTORING_KEYS>;
+/** A restore also runs in a stack without backups. */
+export type EtcdPodOptions = OptionsIn<typeof RESTORING_KEYS> & { backup?: Backup };
 
 /** `resolved`, for the objects that exist only if `backup` is set. */
 export const withBackup = <K extends OptionKey, T>(
@@ -61,7 +63,7 @@ export const backupVolume = (claimName: string): { mount: Mount; volume: Volume 
  * Only an explicit `ephemeralStorage` limits the work directory. The kubelet evicts a pod that exceeds the limit, so a value below
  * the pod's need is raised.
  */
-function workLimit({ ephemeralStorage = "0" }: Backup, neededMebibytes: number): { sizeLimit?: string } {
+function workLimit({ ephemeralStorage = "0" }: Store, neededMebibytes: number): { sizeLimit?: string } {
     if (ephemeralStorage === "0") {
         return {};
     }
@@ -70,7 +72,7 @@ function workLimit({ ephemeralStorage = "0" }: Backup, neededMebibytes: number):
 }
 
 /** The store's mounts, each with its volume. A missing Secret is reported by the scripts, instead of blocking the pod. */
-function storeVolumes(backup: Backup, neededMebibytes = 0): { mount: Mount; volume: Volume }[] {
+export function storeVolumes(backup: Store, neededMebibytes = 0): { mount: Mount; volume: Volume }[] {
     const secret = (mount: Mount, secretName: string | undefined) =>
         secretName === undefined
             ? []
@@ -100,7 +102,7 @@ export function storeContainer(options: StoreOptions, script: string, name: stri
 }
 
 /** A container that runs `script` in the etcd image, with the root password and as much memory as a member. */
-export function etcdImageContainer(options: RestoringOptions, script: string, name: string, env: Variables): Container {
+export function etcdImageContainer(options: EtcdPodOptions, script: string, name: string, env: Variables): Container {
     // A LimitRange may cap the ratio of limit to request. With a member's default request, it admits this container if it admits a member.
     const defaults = withDefaultResources(
         { requests: { ...REQUESTS, memory: "256Mi" } },
@@ -116,16 +118,16 @@ export function etcdImageContainer(options: RestoringOptions, script: string, na
 }
 
 /** The work space that a backup or a restore needs if the database has reached its quota. */
-export const workMebibytes = ({ quotaBackendBytes }: RestoringOptions): number =>
+export const workMebibytes = ({ quotaBackendBytes }: EtcdPodOptions): number =>
     Math.ceil((2 * quotaBackendBytes) / 2 ** 20) + EXTRA_WORK_MIB;
 
-/** Lets `container` request the ephemeral storage for the pod's work directory. */
+/** Lets `container` request the ephemeral storage for the pod's work directory. Without `backup`, no setting could lower that request. */
 export function withWorkSpace(
-    options: RestoringOptions,
+    options: EtcdPodOptions,
     container: Container,
     neededMebibytes = workMebibytes(options),
 ): Container {
-    const size = String(options.backup.ephemeralStorage ?? `${neededMebibytes}Mi`);
+    const size = options.backup ? String(options.backup.ephemeralStorage ?? `${neededMebibytes}Mi`) : "0";
     if (size === "0") {
         return container;
     }
@@ -143,14 +145,16 @@ export function withWorkSpace(
  * group, the Secrets' files must be readable by every user of the pod.
  */
 export function storePod(
-    options: StoreOptions,
+    options: OptionsIn<typeof JOB_KEYS> & { backup?: Store; recoverStore?: Store },
     role: JobRole,
     pod: JobPod,
     neededMebibytes = 0,
 ): k8s.types.input.core.v1.PodTemplateSpec {
-    const { backup } = options;
-    const labels: Record<string, string> =
-        backup.azure && hasIdentity(backup) ? { "azure.workload.identity/use": "true" } : {};
+    const { backup = {}, recoverStore = {} } = options;
+    const usesAzureIdentity = [backup, ...(role === "restore" ? [recoverStore] : [])].some(
+        (store) => store.azure && hasIdentity(store),
+    );
+    const labels: Record<string, string> = usesAzureIdentity ? { "azure.workload.identity/use": "true" } : {};
     const volumes = [
         ...volumesOf(options, role, pod),
         ...storeVolumes(backup, neededMebibytes).map(({ volume }) => volume),

@@ -13,7 +13,7 @@ import {
 import type { Plain } from "../../util/unresolved";
 import { variables, type Variables } from "../pods/variables";
 
-type Store = Omit<Plain<EtcdBackup>, "schedule">;
+export type Store = Omit<Plain<EtcdBackup>, "schedule">;
 type Remote = Record<string, string | undefined>;
 
 /** The mount point of `backup.volume`. */

@@ -6,51 +6,69 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import { namesOf, ordinalsOf } from "../../names";
+import type { Options } from "../../settings/options";
+import type { Logins } from "../clients/logins";
 import { awaitedJob, backgroundJob } from "../pods/jobs";
+import { variables } from "../pods/variables";
 import type { Context, Stage } from "../shared/context";
 import { metadata } from "../shared/metadata";
 import { restoreRules } from "./rbac";
-import { deadlineOf, restorePod, safetyBackupPod } from "./restore";
+import { safetyBackupPod } from "./restore";
+import { RESTORE_DEADLINE_SECONDS, restorePod } from "./restore-pod";
 import { RESTORING_KEYS, withBackup } from "./store-pod";
 
 const PLACEHOLDER = "template";
 
+/** Every stack has the template for a file. The one for a store also needs the Node.js image. */
 export function registerRestoreTemplates(
     { name, options, parent }: Context,
     token: pulumi.Input<string>,
+    logins: Logins | undefined,
     dependsOn: Stage,
 ): pulumi.Resource[] {
-    const {
-        restoreTemplate,
-        replayTemplate,
-        safetyTemplate,
-        restoreNow: job,
-        safetyNow: safetyJob,
-    } = namesOf(options.name);
-    const rollback = { confirmation: PLACEHOLDER, safetyJob };
-    const restores = (options.layout.backup?.isContinuous ? [false, true] : [false]).map((replays) => {
-        const template = replays ? replayTemplate : restoreTemplate;
-        const restore = { backupName: PLACEHOLDER, request: PLACEHOLDER, job, rollback, replays };
-        const pod = withBackup(options, RESTORING_KEYS, (plain) => restorePod(plain, token, restore));
-        const { spec } = awaitedJob(options, "restore", template, pod, { deadlineSeconds: deadlineOf(restore) });
-        const suspended = backgroundJob(options, "restore", template, pod, "suspended");
-        return new k8s.batch.v1.Job(
-            `${name}-${replays ? "replay" : "restore"}-template`,
-            { ...suspended, spec: { ...spec, suspend: true, template: pod } },
-            { parent, dependsOn },
+    const { restoreTemplate, safetyTemplate, restoreNow, safetyNow } = namesOf(options.name);
+    const { backup, recoverStore } = options.layout;
+    const jobs = { restore: restoreTemplateJob(options, token, logins, false) } as Record<string, k8s.batch.v1.JobArgs>;
+    if (backup ?? recoverStore) {
+        jobs.replay = restoreTemplateJob(options, token, logins, true);
+    }
+    if (backup) {
+        const pod = withBackup(options, RESTORING_KEYS, (plain) =>
+            safetyBackupPod(plain, token, PLACEHOLDER, restoreNow),
         );
+        jobs.safety = backgroundJob(options, "backup", safetyTemplate, pod, "suspended");
+    }
+    const rules = restoreRules(options, ordinalsOf(), restoreNow, backup && safetyNow);
+    return [
+        new k8s.rbac.v1.Role(
+            `${name}-restore-template`,
+            { metadata: metadata(options, restoreTemplate), rules },
+            { parent },
+        ),
+        ...Object.entries(jobs).map(
+            ([role, job]) => new k8s.batch.v1.Job(`${name}-${role}-template`, job, { parent, dependsOn }),
+        ),
+    ];
+}
+
+function restoreTemplateJob(
+    options: Options,
+    token: pulumi.Input<string>,
+    logins: Logins | undefined,
+    isInStore: boolean,
+): k8s.batch.v1.JobArgs {
+    const names = namesOf(options.name);
+    const name = isInStore ? names.replayTemplate : names.restoreTemplate;
+    const pod = restorePod(options, token, {
+        job: names.restoreNow,
+        safetyJob: names.safetyNow,
+        request: PLACEHOLDER,
+        source: PLACEHOLDER,
+        isInStore,
+        logins,
+        approval: variables({ COMMANDED: "yes" }),
     });
-    const safety = withBackup(options, RESTORING_KEYS, (plain) => safetyBackupPod(plain, token, PLACEHOLDER, job));
-    const safetyBackup = new k8s.batch.v1.Job(
-        `${name}-safety-template`,
-        backgroundJob(options, "backup", safetyTemplate, safety, "suspended"),
-        { parent, dependsOn },
-    );
-    const rules = restoreRules(options, ordinalsOf(), job, safetyJob);
-    new k8s.rbac.v1.Role(
-        `${name}-restore-template`,
-        { metadata: metadata(options, restoreTemplate), rules },
-        { parent },
-    );
-    return [...restores, safetyBackup];
+    const { spec } = awaitedJob(options, "restore", name, pod, { deadlineSeconds: RESTORE_DEADLINE_SECONDS });
+    const suspended = backgroundJob(options, "restore", name, pod, "suspended");
+    return { ...suspended, spec: { ...spec, suspend: true, template: pod } };
 }

@@ -9,12 +9,13 @@ import { input, resolved } from "../../settings/options";
 import { isIssuedTo } from "../../settings/options/client-certificates";
 import { certificateSources } from "../../settings/options/tls-sources";
 import type { EtcdClientOutputs } from "../../settings/types/clients";
-import { isUnresolved } from "../../util/unresolved";
+import { derive, isUnresolved } from "../../util/unresolved";
 import type { Endpoints } from "../network/endpoints";
 import { allOf, type After, type AfterAll, type Context, type Stage } from "../shared/context";
 import { clientCertificate } from "../tls/cert-manager";
 import { registerSignedCertificate, type Certificates } from "../tls/generated-certificates";
-import { clientSecret, userListNames, userListSecret, type Login } from "./secrets";
+import type { Logins } from "./logins";
+import { clientSecret, clientsHash, userListNames, userListSecret, type Login } from "./secrets";
 
 const USES = ["digital_signature", "client_auth"];
 
@@ -31,13 +32,6 @@ function registerLogin(name: string, client: ClientLayout, generation: number, p
     const opts = { parent, replaceWith: password && [password] };
     const suffix = new random.RandomString(resource, { length: 8, special: false, upper: false, keepers }, opts).result;
     return { user: suffix.apply((text) => `${client.name}-${text}`), ...(password && { password: password.result }) };
-}
-
-/** The users that the rollout creates. */
-export interface Logins {
-    /** The Secret that lists the users. */
-    secretName: pulumi.Input<string>;
-    users: pulumi.Output<string>[];
 }
 
 export interface Clients {
@@ -120,5 +114,6 @@ export function registerClients(
             ]),
         );
     const users = clients.flatMap(({ logins }) => logins.map(({ user }) => user));
-    return { userList: [userList], logins: { secretName, users }, outputs, registerSecrets };
+    const fingerprint = derive(clientsHash(options), (hash) => hash.slice(0, 16));
+    return { userList: [userList], logins: { secretName, users, fingerprint }, outputs, registerSecrets };
 }

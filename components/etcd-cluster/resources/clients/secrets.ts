@@ -20,6 +20,9 @@ export interface Login {
     password?: pulumi.Output<string>;
 }
 
+export const clientsHash = (options: Options): string | pulumi.Output<string> =>
+    resolved(options, ["clients"], ({ clients }) => createHash("sha256").update(JSON.stringify(clients)).digest("hex"));
+
 /**
  * The list is named after a hash of `clients`, so a kubelet can never give the rollout a cached, outdated copy. The
  * hash covers the generations, which determine the users and passwords. The Pulumi resource uses the same hash, so
@@ -29,9 +32,7 @@ export function userListNames(
     component: string,
     options: Options,
 ): { resourceName: string; secretName: pulumi.Input<string> } {
-    const hash = resolved(options, ["clients"], ({ clients }) =>
-        createHash("sha256").update(JSON.stringify(clients)).digest("hex"),
-    );
+    const hash = clientsHash(options);
     if (typeof hash === "string") {
         const named = (prefix: string) => userListSecretName(prefix, hash.slice(0, HASH_LENGTH));
         return { resourceName: named(component), secretName: named(options.name) };

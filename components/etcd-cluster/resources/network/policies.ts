@@ -54,7 +54,8 @@ function ingressRules(
         ingressRule(rollout, CLIENT_PORT, METRICS_PORT),
         // The members of the cluster that is being joined can run anywhere.
         ...(options.joinExisting.length > 0 ? [ingressRule([], PEER_PORT)] : []),
-        ...(options.layout.backup ? [ingressRule(backups, CLIENT_PORT, METRICS_PORT)] : []),
+        // A stack without backups can still restore a file.
+        ingressRule(backups, CLIENT_PORT, METRICS_PORT),
         ...(options.defragmentation === "off" ? [] : [ingressRule(defragmentation, CLIENT_PORT, METRICS_PORT)]),
         // An empty list admits clients from everywhere.
         ingressRule([...namespacePeers(clientNamespaces), ...addressPeers(clientCidrs)], CLIENT_PORT),

@@ -1,13 +1,17 @@
 import type * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 
-import { isInStore } from "../../settings/formats/recovery-points";
+import { COPY_NAME } from "../../contract/entry-points";
 import type { Context } from "../shared/context";
+
+/** The member itself restores only the snapshot of `migrate from`, whose data and users must arrive unchanged. */
+export const needsRestoreJob = (recoverSnapshot?: string): recoverSnapshot is string =>
+    recoverSnapshot !== undefined && recoverSnapshot !== COPY_NAME;
 
 /**
  * The recovery request, "ORDINAL NONCE" or "ORDINAL NONCE FILE", while `recoverFrom` is set. The nonce lasts as long as
- * the setting: repeating `pulumi up` requests nothing new, but unsetting it and setting it again does. For a backup,
- * FILE is the unique name under which the restore Job (../backup/restore.ts) copies the snapshot to the volume.
+ * the setting: repeating `pulumi up` requests nothing new, but unsetting it and setting it again does. For a restore,
+ * FILE is the unique name under which the restore Job (../backup/restore.ts) copies the data to the volume.
  */
 export function registerRecoveryRequest({ name, options, parent }: Context): pulumi.Output<string> | undefined {
     const { recoverFrom, recoverSnapshot } = options;
@@ -17,7 +21,7 @@ export function registerRecoveryRequest({ name, options, parent }: Context): pul
     const keepers = { recoverFrom: String(recoverFrom), ...(recoverSnapshot && { recoverSnapshot }) };
     const { result } = new random.RandomString(`${name}-recovery`, { length: 8, special: false, keepers }, { parent });
     return result.apply((nonce) => {
-        const file = isInStore(recoverSnapshot) ? `backup-${nonce}.db` : recoverSnapshot;
+        const file = needsRestoreJob(recoverSnapshot) ? `backup-${nonce}.db` : recoverSnapshot;
         return [recoverFrom, nonce, file].filter((part) => part !== undefined).join(" ");
     });
 }

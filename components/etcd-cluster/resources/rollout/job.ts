@@ -11,12 +11,12 @@ import { MAX_REPLICAS, namesOf } from "../../names";
 import { withDefaultResources } from "../../settings/formats/resources";
 import { confirmationOf, TARGET_KEYS } from "../../settings/formats/storage-target";
 import { resolved, type Options, type OptionsIn } from "../../settings/options";
-import type { Logins } from "../clients";
+import { loginsVariable, userListVolume, type Logins } from "../clients/logins";
 import { JOB_KEYS, jobPod, scriptContainer, volumesOf } from "../pods/job-pod";
 import { awaitedJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
 import { variables } from "../pods/variables";
-import { rootLoginMounts, SECRET_MODE } from "../pods/volumes";
+import { rootLoginMounts } from "../pods/volumes";
 import { migrationVariables } from "../storage/jobs";
 import { certificateObjects, certificateSettings } from "../tls/cert-manager";
 import { settingsAnnotation } from "./published-settings";
@@ -81,8 +81,7 @@ function rolloutPod(
             // Unlike the provider, the rollout can report why a certificate was not issued. The members' comes last.
             CERTIFICATES: awaitsCertificate(options) && certificateObjects(options).join(" "),
             CERTIFICATE_SETTINGS: awaitsCertificate(options) && certificateSettings(options),
-            // Identifies the desired users and permissions without their passwords; see scripts/rollout/logins.sh.
-            LOGINS: logins && pulumi.all(logins.users).apply((names) => [hash(clients), ...names].join(" ")),
+            LOGINS: loginsVariable(logins),
             // A new value makes the members restart; see scripts/rollout/revocation.sh.
             ROTATION: rotation?.apply(hash),
         }),
@@ -131,17 +130,6 @@ function pvcMetadataOf({ pvcLabels, pvcAnnotations }: RolloutOptions): string | 
     return Object.keys({ ...pvcLabels, ...pvcAnnotations }).length === 0
         ? undefined
         : Buffer.from(fields).toString("base64");
-}
-
-/** The list of application users that the rollout creates. Empty without `clients`. */
-function userListVolume(logins?: Logins) {
-    if (logins === undefined) {
-        return { mounts: [], volumes: [] };
-    }
-    return {
-        mounts: [{ name: "clients", mountPath: "/secrets/clients", readOnly: true }],
-        volumes: [{ name: "clients", secret: { secretName: logins.secretName, defaultMode: SECRET_MODE } }],
-    };
 }
 
 const hash = (trigger: unknown) => createHash("sha256").update(JSON.stringify(trigger)).digest("hex").slice(0, 16);

@@ -1,6 +1,14 @@
 #!/bin/sh
-# Copies the data directory from prepare.sh to the volume of the member that the request names (see ../lib/request.sh), and deletes
-# it if the member does not use it. It reports progress and failures for all containers, and has no credentials for the store.
+# Leads a restore, whatever its source and whether Pulumi or the command started it:
+#
+#   1  the source becomes a snapshot file: from the store by the archiver's program, or else by lib/upload.sh
+#   2  prepare.sh turns it into a tested data directory, with the right logins
+#   3  the plan is approved; see lib/approval.sh
+#   4  the directory is copied to the volume of the member that the request names; see ../lib/request.sh
+#   5  a serving cluster is stopped; see lib/rollback.sh
+#   6  the member starts with the directory, and prepare.sh checks the logins
+#
+# It reports progress and failures for all containers, and has no credentials for the store.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -29,23 +37,28 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/job/cause.sh"
 . "$SCRIPTS_DIR/job/terminal.sh"
 . "$SCRIPTS_DIR/job/disruption.sh"
+. "$SCRIPTS_DIR/job/logins.sh"
 . "$SCRIPTS_DIR/backup/lib/facts.sh"
 . "$SCRIPTS_DIR/backup/lib/results.sh"
 . "$SCRIPTS_DIR/backup/lib/step.sh"
 . "$SCRIPTS_DIR/backup/lib/target.sh"
+. "$SCRIPTS_DIR/backup/lib/fit.sh"
+. "$SCRIPTS_DIR/backup/lib/approval.sh"
+. "$SCRIPTS_DIR/backup/lib/upload.sh"
 . "$SCRIPTS_DIR/backup/lib/rollback.sh"
 
-CONFIRMATION=${CONFIRMATION:-}            # confirmRollback: BACKUP_NAME@CLUSTER_ID
-WAIT_SECONDS=${WAIT_SECONDS:-600}         # seconds to wait for the API server, fetch.sh or the member
-OUTCOME_SECONDS=${OUTCOME_SECONDS:-300}   # timeout for the recovery; the rollout then keeps waiting
-CLIENT_SECONDS=${CLIENT_SECONDS:-1800}    # timeout for fetch.sh and prepare.sh
+: "${SOURCE:?}"                           # backup:SELECTOR, archive:SELECTOR, file:NAME on the member's volume, or upload:BYTES
+: "${QUOTA_BYTES:?}"
+WAIT_SECONDS=${WAIT_SECONDS:-600}         # seconds to wait for the API server, the other containers or the member
+OUTCOME_SECONDS=${OUTCOME_SECONDS:-300}   # timeout for the member to begin
+CLIENT_SECONDS=${CLIENT_SECONDS:-1800}    # timeout for the source and prepare.sh
 FAILURE_RECORDER=true                     # a failed restore must not raise a backup alert
 env_use_state_dir "$STATE_DIR/place"      # the containers have separate PID namespaces, so $$ is not unique
 
 UNTOUCHED='Nothing was changed'
-ROLLBACK_BEGUN='The rollback has begun, and the safety backup has the previous data'
+ROLLBACK_BEGUN='The rollback has begun. The members that have not restored still have the previous data, and etcd-cluster recover returns to it'
 
-# main: places the backup and waits until the member has used it.
+# main: carries out the request, or finishes what an earlier pod has begun.
 main() {
     trap on_exit EXIT
     step_begin
@@ -53,35 +66,84 @@ main() {
     # shellcheck disable=SC2034 # read by job/pods.sh and job/cause.sh
     STS_REPLICAS=0 REVISION=''
     facts_set request "$RECOVERY"
-    await 'the cluster-state ConfigMap' read_cluster_id
-    if [ -z "$(facts_get life)" ]; then
+    await 'the cluster-state ConfigMap' read_cluster
+    if [ -n "$(facts_get life)" ]; then
+        deliver
+    elif is_settled && [ -z "$COMMANDED" ]; then
         log 'nothing to restore: the request was already completed or refused'
-        # An interrupted pod of this Job may have left the file behind.
+        # An interrupted pod of this Job may have left its directory behind.
         target_discard
         return
     fi
-    check_expiry
-    if [ -n "$(facts_get confirmation)" ] && ! rollback_check_members; then give_up rollback "$WHY"; fi
-    await_backup
-    place
-    if [ -n "$(facts_get confirmation)" ]; then roll_back; fi
-    event_emit Warning Restoring "restoring backup $(facts_get backup)"
     await_outcome
+    if ! is_completed; then return 0; fi
+    upload_delete "$SOURCE"
+    check_logins
 }
 
-# check_expiry: gives up if the request expired before any pod of this Job started. A later pod is bound by the Job's deadline.
-check_expiry() {
-    if request_has_expired "$RECOVERY"; then
-        await 'its Job' read_start
-        if [ ! -s "$SCRATCH_DIR/answer" ]; then give_up patience 'the request expired before this pod started'; fi
-    elif [ -n "$(cluster_state_get expires)" ]; then
-        kube patch job "$JOB_NAME" --type=merge -p '{"metadata":{"annotations":{"etcd-cluster/started":"yes"}}}' >/dev/null || log "cannot record the start: $KUBE_ERROR"
+# deliver: steps 1 to 5 of the header.
+deliver() {
+    if [ -n "$(facts_get serving)" ]; then check_updates; fi
+    measure_room
+    get_file
+    await_backup
+    check_room "$(target_needed_kb)"
+    approval_await || give_up unconfirmed "$WHY"
+    place
+    if [ -n "$(facts_get serving)" ]; then roll_back; fi
+    event_emit Warning Restoring "restoring $(facts_get backup)"
+}
+
+# check_updates: gives up if an update of the serving cluster has not finished. The scripts of another revision may ignore
+# rollback_claim, and the command's Job would create other users than the applications have.
+check_updates() {
+    rollback_check_members || give_up rollback "$WHY"
+    if [ -n "$COMMANDED" ] && [ "$(cluster_state_get logins)" != "$LOGINS" ]; then
+        give_up rollback 'a change to clients has not finished. Finish it with pulumi up, and then restore again'
     fi
 }
 
-# read_start: writes the Job's annotation etcd-cluster/started to the scratch file `answer`.
-read_start() {
-    kube get job "$JOB_NAME" -o 'jsonpath={.metadata.annotations.etcd-cluster/started}' >"$SCRATCH_DIR/answer"
+# measure_room: sets ROOM_KB, or leaves it empty if the member does not answer yet or its volume is still to expand.
+measure_room() {
+    if ! kube_read_statefulset || ! pvc_read_sizes "$MEMBER" || ! target_describe; then
+        ROOM_KB=''
+    elif [ -n "$STS_SIZE" ] && [ -n "$(pvc_smaller_than capacity "$STS_SIZE" <"$SCRATCH_DIR/sizes.$$")" ]; then
+        ROOM_KB=''
+    fi
+}
+
+# check_room KB: gives up if the member's volume is known to lack that space.
+check_room() {
+    local missing
+    missing=$(($1 - ${ROOM_KB:-$1}))
+    if [ "$missing" -le 0 ]; then return 0; fi
+    give_up place "the volume of $TARGET lacks $((missing / 1024 + 1)) MB for this data. Set storageSize to $(target_fitting_size "$missing"), or choose a member with an empty volume. See docs/disaster-recovery.md, 'The data does not fit'"
+}
+
+# check_size: gives up, before the transfer, on a source that cannot fit. prepare.sh applies the exact quota, after a compaction.
+check_size() {
+    local size
+    size=$(facts_get size)
+    if ! text_is_number "$size"; then return 0; fi
+    if [ "$size" -gt $((2 * QUOTA_BYTES)) ]; then
+        give_up size "the source has $((size / MEBIBYTE))Mi, more than twice the quota of $((QUOTA_BYTES / MEBIBYTE))Mi. $(fit_advice "$size")"
+    fi
+    check_room $((size / 1024))
+}
+
+# get_file: brings a file into the work directory. Another container fetches a source in the store.
+get_file() {
+    case $SOURCE in
+        upload:*) facts_set size "${SOURCE#*:}" ;;
+        file:*)
+            await "$TARGET to run" member_runs
+            upload_measure "${SOURCE#*:}" || give_up file "$WHY"
+            ;;
+        *) return 0 ;;
+    esac
+    facts_set begun yes
+    check_size
+    upload_receive "$SOURCE" || give_up file "$WHY"
 }
 
 # roll_back: makes the serving members stop for the restore.
@@ -90,7 +152,7 @@ roll_back() {
         target_discard
         give_up rollback "$WHY"
     fi
-    UNTOUCHED='The rollback may have begun, and the safety backup has the previous data'
+    UNTOUCHED='The rollback may have begun'
     rollback_claim || give_up rollback "$WHY"
     UNTOUCHED=$ROLLBACK_BEGUN
 }
@@ -116,62 +178,81 @@ await() {
 
 # give_up CAUSE TEXT: fails the Job, and with it `pulumi up`. A pod with a container that cannot start never fails by itself.
 give_up() {
-    event_emit Warning Failed "not restored: ${2%.}. $UNTOUCHED. Fix that or change recoverSnapshot, then run pulumi up again"
+    local retry='. Fix that or change recoverSnapshot, then run pulumi up again'
+    if [ -n "$COMMANDED" ]; then retry=''; fi
+    event_emit Warning Failed "not restored: ${2%.}. $UNTOUCHED$retry"
     if ! has_all_containers; then
         kube patch job "${JOB_NAME:-}" --type=merge -p '{"spec":{"activeDeadlineSeconds":1}}' >/dev/null || log "cannot stop the Job: $KUBE_ERROR"
     fi
     step_fail "$1" "${2%.}. $UNTOUCHED"
 }
 
-# read_cluster_id: sets the facts for fetch.sh, unless the request is settled. `life` is the cluster ID, or `none` if it is
-# unknown. `confirmation` is set if a quorum is serving, which makes the restore a rollback.
-read_cluster_id() {
-    local id
-    if ! cluster_state_read; then
+# read_cluster: sets the facts for the other containers, unless there is nothing to prepare. `life` is the cluster ID, or `none` if it
+# is unknown. `serving` is set if a quorum serves, which makes the restore a rollback.
+read_cluster() {
+    local id serving
+    if ! cluster_state_read || ! approval_read_confirmation; then
         log_status "waiting: $KUBE_ERROR"
         return 1
     fi
     id=$(cluster_state_cluster_id)
-    if [ "$(cluster_state_get recovered)" = "$RECOVERY" ] || [ "$(cluster_state_get superseded)" = "$RECOVERY" ]; then return 0; fi
-    # shellcheck disable=SC2046 # one word per ordinal
-    if [ "$(cluster_state_get rollback)" = "$RECOVERY" ] && [ "$(cluster_state_get recovery-begun)" = "$RECOVERY" ]; then
+    if is_completed || [ "$(cluster_state_get superseded)" = "$RECOVERY" ]; then return 0; fi
+    # The member has the directory already, and the users that it must keep can no longer be read.
+    if [ "$(cluster_state_get rollback)" = "$RECOVERY" ] && has_begun; then
         UNTOUCHED=$ROLLBACK_BEGUN
-        if [ -z "$CONFIRMATION" ]; then give_up rollback 'confirmRollback names the backup to restore, so set it again'; fi
-        facts_set selector "${CONFIRMATION%@*}"
-    elif [ -n "$(etcd_serving $(pod_ordinals "$MAX_REPLICAS"))" ]; then
+        return 0
+    fi
+    # shellcheck disable=SC2046 # one word per ordinal
+    serving=$(etcd_serving $(pod_ordinals "$MAX_REPLICAS") | head -n 1)
+    if [ -n "$serving" ]; then
         # The restored member serves a moment before it records the recovery as completed.
-        if [ "$(cluster_state_get recovery-begun)" = "$RECOVERY" ]; then return 0; fi
-        rollback_inherit_alarm
-        if target_describe; then facts_set room "$ROOM_KB"; fi
-        facts_set confirmation "${CONFIRMATION:-none}"
+        if has_begun; then return 0; fi
+        if [ "$(cluster_state_get recover-from)" = "$RECOVERY" ]; then rollback_inherit_alarm; fi
+        facts_set serving "$(pod_client_url "$serving")"
     elif [ -n "$id" ] && [ "${CONFIRMATION##*@}" = "$id" ]; then
         log_status "waiting: a rollback needs a quorum for its safety backup. To restore without one, unset confirmRollback and run $REPEAT_REQUEST"
         return 1
     elif is_settled; then
         return 0
     fi
+    approval_pin_source "$SOURCE" "${id:-none}"
     if request_had_high_revisions; then facts_set high-revisions yes; fi
     if [ -n "$(cluster_state_get previous-cluster-ids)" ]; then facts_set previous-cluster-ids "$(cluster_state_get previous-cluster-ids)"; fi
     facts_set life "${id:-none}"
 }
 
-# is_settled: whether the cluster state just read shows the request as completed or refused.
-is_settled() {
-    [ "$(cluster_state_get recovered)" = "$RECOVERY" ] || [ "$(cluster_state_get recovery-refused)" = "$RECOVERY" ]
+# has_begun, is_completed: whether the cluster state just read shows the request at that stage.
+has_begun() {
+    [ "$(cluster_state_get recovery-begun)" = "$RECOVERY" ]
+}
+is_completed() {
+    [ "$(cluster_state_get recovered)" = "$RECOVERY" ]
 }
 
-# await_backup: waits for fetch.sh and prepare.sh, which have their own timeouts and report their failures, unless they are killed.
+# is_settled: whether the cluster state just read shows the request as completed, refused or superseded.
+is_settled() {
+    is_completed || [ "$(cluster_state_get recovery-refused)" = "$RECOVERY" ] || [ "$(cluster_state_get superseded)" = "$RECOVERY" ]
+}
+
+# await_backup: waits until the data directory is ready.
 await_backup() {
-    local since failure doing
     await 'the other containers to start' client_runs
+    await_containers prepared 'starting the download'
+}
+
+# await_containers FACT TEXT: waits for the other containers, which have their own timeouts and report their failures, unless they are
+# killed. TEXT is the status until they report one.
+await_containers() {
+    local since failure doing
     since=$(clock_now)
-    until [ -n "$(facts_get prepared)" ]; do
+    until [ -n "$(facts_get "$1")" ]; do
         failure=$(facts_get failed)
         if [ -n "$failure" ]; then give_up "${failure%%:*}" "${failure#* }"; fi
+        if [ "$1" = prepared ]; then check_size; fi
         doing=$(facts_get doing)
-        doing=${doing:-starting the download}
+        doing=${doing:-$2}
         if clock_elapsed "$since" "$CLIENT_SECONDS"; then
-            give_up client "the backup was not ready within $CLIENT_SECONDS s and no error was reported while $doing. A container may have run out of memory; see kubectl describe pod $POD_NAME"
+            give_up client "no result came within $CLIENT_SECONDS s and no error was reported while $doing. A container may have run out of memory; see kubectl describe pod $POD_NAME"
         fi
         log_status "waiting: $doing"
         event_report_status
@@ -179,12 +260,12 @@ await_backup() {
     done
 }
 
-# has_all_containers: whether fetch.sh and prepare.sh have recorded their start.
+# has_all_containers: whether the source and prepare.sh have recorded their start.
 has_all_containers() {
     [ -n "$(facts_get begun)" ] && [ -n "$(facts_get begun-prepare)" ]
 }
 
-# client_runs: whether fetch.sh and prepare.sh have started. Otherwise reports the kubelet's reason.
+# client_runs: whether the source and prepare.sh have started. Otherwise reports the kubelet's reason.
 client_runs() {
     local text
     if has_all_containers; then return 0; fi
@@ -192,7 +273,7 @@ client_runs() {
         observe_events
         text=$(observe_last_event Pod "$POD_NAME" "$POD_UID" Failed 'Failed to pull image')
         : >"$STATE_DIR/causes"
-        if [ -n "$text" ]; then printf -- '- image %s cannot pull backup.image or the etcd image: %s\n' "$(classify_image "$text")" "$text" >"$STATE_DIR/causes"; fi
+        if [ -n "$text" ]; then printf -- '- image %s cannot pull backup.nodeImage, backup.image or the etcd image: %s\n' "$(classify_image "$text")" "$text" >"$STATE_DIR/causes"; fi
         log_status "waiting: a container of the restore has not started${text:+: $text}"
     fi
     return 1
@@ -204,7 +285,7 @@ member_runs() {
     if ! pods_read; then
         log_status "waiting: $KUBE_ERROR"
     elif pods_is_running "$MEMBER"; then
-        if [ -n "$(facts_get confirmation)" ] || ! pods_is_outdated "$MEMBER"; then return 0; fi
+        if [ -n "$(facts_get serving)" ] || ! pods_is_outdated "$MEMBER"; then return 0; fi
         log_status "waiting: restarting $TARGET with the new settings"
         if ! pods_is_terminating "$MEMBER"; then delete_member_pod; fi
     else
@@ -245,7 +326,7 @@ place() {
         await "$TARGET to run" member_runs
         await "the volume of $TARGET to expand" volume_is_expanded
         # An evicted pod of this Job may have delivered the backup already.
-        if cluster_state_read && [ "$(cluster_state_get recovered)" = "$RECOVERY" ]; then return 0; fi
+        if cluster_state_read && is_completed; then return 0; fi
         log_status "waiting: copying the backup to the volume of $TARGET"
         event_report_status
         if check_target && target_send; then return 0; fi
@@ -260,36 +341,49 @@ place() {
 
 # check_target: gives up unless the member can hold and run the directory. Fails with KUBE_ERROR if it does not answer.
 check_target() {
-    local missing
     target_describe || return 1
     if [ "$TARGET_MINOR" != "$(facts_get minor)" ]; then
-        give_up place "$TARGET runs etcd $TARGET_MINOR, and this Job etcd $(facts_get minor). An update has not finished. Run pulumi up, and then restore again. If you have set recoverFrom and recoverSnapshot, unset them first"
+        give_up place "$TARGET runs etcd $TARGET_MINOR, and this Job etcd $(facts_get minor). An update has not finished. Run pulumi up, and then restore again. If you have set recoverSnapshot, unset it first"
     fi
-    missing=$(($(target_needed_kb) - ROOM_KB))
-    if [ "$missing" -gt 0 ]; then give_up place "the volume of $TARGET lacks $((missing / 1024 + 1)) MB for the backup. $NO_SPACE_HINT"; fi
+    check_room "$(target_needed_kb)"
 }
 
-# await_outcome: waits until the recovery is completed, refused or blocked, then deletes what is left. After a blocked recovery,
-# the next `pulumi up` copies the backup again. If nothing happens in time, the rollout reports why.
+# await_outcome: waits until the request is settled, then deletes what is left. If the member does not begin, the next attempt copies
+# the directory again.
 await_outcome() {
     local since obstacle
     since=$(clock_now)
     until cluster_state_read && is_settled; do
         if is_blocked; then
-            target_discard
             obstacle=$(cluster_state_get recovery-hold)
-            give_up held "the recovery is blocked on $TARGET: ${obstacle#*: }"
+            abandon "the recovery is blocked on $TARGET: ${obstacle#*: }"
         fi
+        if has_begun; then since=$(clock_now); fi
         if clock_elapsed "$since" "$OUTCOME_SECONDS"; then
-            log "the recovery has not finished; $FILE stays on the volume of $TARGET"
-            return
+            abandon "$TARGET has not begun within $OUTCOME_SECONDS s. etcd-cluster doctor shows what it waits for"
         fi
-        log_status "waiting: $TARGET is restoring backup $(facts_get backup)"
+        log_status "waiting: $TARGET is starting with the restored data"
         event_report_status
         sleep 1
     done
     target_discard
-    echo "the recovery from backup $(facts_get backup) was completed or refused" >"$TERMINATION_LOG" || true
+    echo "the request $RECOVERY was completed or refused" >"$TERMINATION_LOG" || true
+}
+
+# abandon TEXT: gives up on the member. A restore that has begun keeps its directory, because no later pod could prepare it again.
+abandon() {
+    if ! has_begun; then target_discard; fi
+    give_up held "$1"
+}
+
+# check_logins: lets prepare.sh log in to the restored cluster, and records that etcd has this stack's users.
+check_logins() {
+    UNTOUCHED='The data is restored. etcd-cluster doctor shows the next step'
+    facts_set doing 'checking the logins'
+    facts_set restored "$(pod_client_url "$MEMBER")"
+    await_containers checked 'checking the logins'
+    logins_record || log "cannot record the users in ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
+    echo 'the data is restored, and the logins work' >"$TERMINATION_LOG" || true
 }
 
 # is_blocked: whether the member has reported an obstacle for UNREADY_SECONDS. A more recent obstacle may only mean that the backup had

@@ -16,7 +16,7 @@ INCOMING=$DATA_ROOT/incoming              # with a suffix, a copy in progress; w
 # main describe | unpack KB COPY | accept NAME COPY | discard: runs that step.
 main() {
     case $1 in
-        describe) echo "$(free_space_for_backup) $(snapshot_minor_version)" ;;
+        describe) echo "$(free_space_for_backup) $(snapshot_minor_version) $(df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $2 }')" ;;
         unpack) unpack "$2" "$INCOMING-$3" ;;
         accept) accept "$DATA_ROOT/$2" "$INCOMING-$3" ;;
         discard) discard ;;

@@ -9,7 +9,6 @@ export const RESERVED_CONTAINERS = [
     "publish",
     "gate",
     "serve",
-    "fetch",
     "prepare-backup",
     "place",
     "check-store",
@@ -18,6 +17,7 @@ export const RESERVED_CONTAINERS = [
     ARCHIVER_CONTAINER,
     "replay",
     "courier",
+    "source-courier",
     "defragment",
     "replace-member",
     "check-storage",
@@ -43,6 +43,7 @@ export const RESERVED_VOLUMES = [
     ...["other-tls", "test-volume"],
     // Backup pods.
     ...["work", "store", "backup", "backup-key", "results", "archiver"],
+    ...["source-store", "source-backup", "source-backup-key"],
 ];
 /** Volumes that the user's containers must not mount: the data, the scripts' tools and state, and the token key. */
 export const PRIVATE_VOLUMES = [PVC_TEMPLATE, "toolbox", "state", "jwt-key"];

@@ -1,3 +1,4 @@
+import { hasIdentity } from "../formats/backup";
 import { isInStore } from "../formats/recovery-points";
 import { conflict, type FeatureCheck } from "./findings";
 
@@ -7,17 +8,28 @@ export const RECOVERY_CHECKS: FeatureCheck[] = [
         return recoverFrom >= replicas && { key: "recoverFrom", value: recoverFrom, allowed };
     }),
     conflict(
-        ["recoverSnapshot", "backup"],
-        ({ recoverSnapshot, backup }) =>
+        ["recoverSnapshot", "backup", "recoverStore"],
+        ({ recoverSnapshot, backup, recoverStore }) =>
             isInStore(recoverSnapshot) &&
-            backup === undefined &&
-            "Restoring a backup requires the backup setting. Set backup, or name a snapshot file on the volume.",
+            (backup ?? recoverStore) === undefined &&
+            "Restoring a backup requires the setting backup or recoverStore. Set one, or name a snapshot file on the volume.",
     ),
     conflict(
         ["confirmRollback", "recoverSnapshot"],
         ({ recoverSnapshot, confirmRollback }) =>
             confirmRollback !== undefined &&
-            !isInStore(recoverSnapshot) &&
-            "It requires a recoverSnapshot that names a backup. Set that, or run pulumi config rm confirmRollback.",
+            recoverSnapshot === undefined &&
+            "It requires recoverSnapshot. Set that, or run pulumi config rm confirmRollback.",
+    ),
+    conflict(
+        ["recoverStore", "backup"],
+        ({ recoverStore, backup }) =>
+            recoverStore?.serviceAccountName !== undefined &&
+            backup !== undefined &&
+            hasIdentity(backup) && {
+                key: "recoverStore.serviceAccountName",
+                value: recoverStore.serviceAccountName,
+                fix: "A restore reads both stores as one ServiceAccount, and backup uses a cloud identity already. Let that identity read this store, and unset this.",
+            },
     ),
 ];

@@ -95,23 +95,23 @@ export const GCS: Fields<EtcdBackupGcs> = {
     prefix: prefixIn("bucket"),
 };
 
-export function s3Conflicts(s3: Record<string, unknown>): Problem[] {
+export function s3Conflicts(path: string, s3: Record<string, unknown>): Problem[] {
     const { endpoint, region, addressing, encryption, kmsKey } = s3;
-    return fieldConflicts("backup.s3", s3, [
+    return fieldConflicts(path, s3, [
         [
             endpoint === undefined && region === undefined,
             "region",
-            "Set it to an AWS region such as eu-central-1, or set backup.s3.endpoint.",
+            `Set it to an AWS region such as eu-central-1, or set ${path}.endpoint.`,
         ],
         [
             endpoint === undefined && addressing === EtcdS3Addressing.Path,
             "addressing",
-            "AWS uses virtual-host addressing. Unset addressing, or set backup.s3.endpoint.",
+            `AWS uses virtual-host addressing. Unset addressing, or set ${path}.endpoint.`,
         ],
         [
             kmsKey !== undefined && encryption !== EtcdS3Encryption.KMS,
             "kmsKey",
-            "It requires backup.s3.encryption aws:kms. Set that, or unset kmsKey.",
+            `It requires ${path}.encryption aws:kms. Set that, or unset kmsKey.`,
         ],
     ]);
 }

@@ -25,7 +25,7 @@ import { AZURE, GCS, isServerUrl, S3, s3Conflicts } from "./backup-store";
 import { DEFAULT_IMAGES } from "./default-images";
 import { isTimeZone, timeZone, zoneMeantBy } from "./time-zone";
 
-const STORES = ["volume", "s3", "azure", "gcs"] as const;
+export const STORES = ["volume", "s3", "azure", "gcs"] as const;
 export const KEEP = { last: 6, hourly: 24, daily: 7, weekly: 4 };
 const DEFAULTS = {
     timeZone: "Etc/UTC",
@@ -73,7 +73,7 @@ const isRequest: Check = (value) =>
 
 const KEEP_FIELDS: Fields<EtcdBackupKeep> = { last: count(1), hourly: count(0), daily: count(0), weekly: count(0) };
 
-const FIELDS: Fields<EtcdBackup> = {
+export const FIELDS: Fields<EtcdBackup> = {
     schedule: {
         check: isCronSchedule,
         spelling: schedule,
@@ -120,14 +120,18 @@ export const BACKUP_SETTING = objectSetting(
 );
 
 function problemsOf(value: Record<string, unknown>): Problem[] {
-    const stores = STORES.filter((key) => value[key] !== undefined);
+    return [...storeProblems("backup", value, FIELDS), ...conflicts(value)];
+}
+
+/** The problems that `backup` and `recoverStore` can both have. */
+export function storeProblems(key: string, value: Record<string, unknown>, fields: Fields): Problem[] {
+    const stores = STORES.filter((store) => value[store] !== undefined);
     return [
-        ...fieldProblems("backup", value, FIELDS, " Store credentials belong in the Secret.").map(withoutSecrets),
+        ...fieldProblems(key, value, fields, " Store credentials belong in the Secret.").map(withoutSecrets),
         ...(stores.length === 1
             ? []
-            : [{ key: "backup", value: stores, allowed: "exactly one destination: volume, s3, azure or gcs" }]),
-        ...(isRecord(value.s3) && !isUnresolved(value.s3.encryption) ? s3Conflicts(value.s3) : []),
-        ...conflicts(value),
+            : [{ key, value: stores, allowed: "exactly one destination: volume, s3, azure or gcs" }]),
+        ...(isRecord(value.s3) && !isUnresolved(value.s3.encryption) ? s3Conflicts(`${key}.s3`, value.s3) : []),
     ];
 }
 

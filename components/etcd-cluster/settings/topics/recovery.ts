@@ -1,10 +1,13 @@
 /** Requests to recover from a lost quorum or a volume rollback. */
 import { MAX_REPLICAS } from "../../names";
+import { RECOVER_STORE_SETTING, recoverStoreLayout } from "../formats/recover-store";
 import { isConfirmation, isInStore } from "../formats/recovery-points";
 import { isInteger, isText } from "../values/checks";
-import type { Settings } from "../values/setting";
+import { NO_RESTART, type Settings } from "../values/setting";
 
 const isFileName = isText(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, 128);
+
+const STORE = "decides which ServiceAccounts are created; its fields may be Outputs";
 
 export const RECOVERY = {
     recoverFrom: {
@@ -26,21 +29,39 @@ export const RECOVERY = {
         plain: "decides whether the restore Job is created",
         check: (value) => isFileName(value) || (typeof value === "string" && isInStore(value)),
         allowed:
-            "backup:latest, backup:NAME, backup:TIME with its zone such as backup:2026-11-27T03:00:00Z, archive:latest, archive:TIME, archive:REVISION, archive:NAME, or the name of a file in the volume's root directory (1 to 128 characters of A-Z a-z 0-9 . _ -)",
+            "backup:latest, backup:NAME, backup:REVISION, backup:TIME with its zone such as backup:2026-11-27T03:00:00Z, the same with archive:, or the name of a file in the volume's root directory (1 to 128 characters of A-Z a-z 0-9 . _ -)",
         description:
-            "Restores a backup (`backup:latest`, `backup:TIME`, `backup:NAME`), a point of the [continuous backups](docs/continuous-backups.md) (`archive:latest`, `archive:TIME`, `archive:REVISION`, `archive:NAME`) or a snapshot file on the volume of the member `recoverFrom`. The request runs once, and may then stay",
+            "[Restores](docs/config-procedures.md#restore) `backup:latest`, `backup:TIME`, `backup:REVISION`, `backup:NAME`, or a snapshot file on the volume of the member `recoverFrom`. The request runs once, and may then stay",
         details:
-            "`backup:latest` is the newest verified backup, and `backup:2026-11-27T03:00:00Z` the newest at or before that time. A file must be in the volume's root directory",
+            "`backup:latest` is the newest point that the store can give, continuous backups included. Without those, `backup:2026-11-27T03:00:00Z` is the newest backup at or before that time; `archive:` in place of `backup:` refuses that",
         examples: ["snapshot.db"],
         change: "requests a new recovery",
+    },
+    recoverStore: {
+        ...RECOVER_STORE_SETTING,
+        type: "EtcdRecoverStore",
+        layout: {
+            plain: {
+                recoverStore: "decides whether the objects for its restores are created; its fields may be Outputs",
+                "recoverStore.s3": STORE,
+                "recoverStore.azure": STORE,
+                "recoverStore.gcs": STORE,
+            },
+            facts: recoverStoreLayout,
+        },
+        description:
+            "[Another store](docs/disaster-recovery.md#restore-from-another-store) to restore from, and the `name` of the cluster in it. It is only read",
+        details: "`latest`, times and revisions then mean that store. A backup's name is found in both stores",
+        examples: [{ volume: "production-backups" }, { volume: "production-backups", name: "production" }],
+        change: NO_RESTART,
     },
     confirmRollback: {
         kind: "text",
         check: isConfirmation,
-        allowed: "BACKUP-NAME@CLUSTER-ID, as pulumi up prints it when a restore is requested on a serving cluster",
+        allowed: "SOURCE@CLUSTER-ID, as pulumi up prints it when a restore needs a confirmation",
         description:
-            "Confirms that a serving cluster is rolled back to the backup that `recoverSnapshot` selects. `pulumi up` prints the value, which works once",
-        details: "The value names the backup and the cluster ID. Without it, `pulumi up` changes nothing",
+            "Confirms that `recoverSnapshot` replaces the keys of a serving cluster, or newer data in the store. `pulumi up` prints the value, which works once",
+        details: "The value names the source and the cluster ID. Without it, `pulumi up` changes nothing",
         examples: ["20261127T030000Z-48211-0b2c0000-0000-4000-8000-000000000000@cdf818194e3a8c32"],
         needs: { recoverSnapshot: "backup:latest", backup: { schedule: "@daily", volume: "backups" } },
         change: "stops client writes, takes a safety backup and restores, if the value matches",

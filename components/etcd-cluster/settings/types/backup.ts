@@ -195,3 +195,23 @@ export interface EtcdBackupKeep {
     /** Number of weeks for which the newest backup is kept. Defaults to 4. */
     weekly?: pulumi.Input<number>;
 }
+
+/** A store that restores read instead of the one in `backup`. Exactly one of `volume`, `s3`, `azure` and `gcs` is required. */
+export interface EtcdRecoverStore {
+    /** The `name` of the cluster whose backups to read. Defaults to this cluster's. */
+    name?: pulumi.Input<string>;
+    /** An existing PVC in the cluster's namespace. It is mounted read-only. */
+    volume?: pulumi.Input<string>;
+    /** An S3 bucket. Its fields may be Outputs, but not the object itself, which decides which ServiceAccounts are created. */
+    s3?: EtcdBackupS3;
+    /** An Azure container. Its fields may be Outputs, but not the object itself, which decides which ServiceAccounts are created. */
+    azure?: EtcdBackupAzure;
+    /** A Google Cloud Storage bucket. Its fields may be Outputs, but not the object itself, which decides which ServiceAccounts are created. */
+    gcs?: EtcdBackupGcs;
+    /** Run the restore pods as this existing ServiceAccount. Defaults to that of `backup`, if it uses a cloud identity. */
+    serviceAccountName?: pulumi.Input<string>;
+    /** URL of an HTTP proxy for this store. */
+    proxy?: pulumi.Input<string>;
+    /** Name of a Secret whose entries are the keys that decrypt this store's backups. */
+    encryptionKeySecret?: pulumi.Input<string>;
+}

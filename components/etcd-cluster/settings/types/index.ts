@@ -2,7 +2,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdBackup } from "./backup";
+import type { EtcdBackup, EtcdRecoverStore } from "./backup";
 import type { EtcdClient } from "./clients";
 import type { EtcdAuthTokenType } from "./credentials";
 import type { EtcdMonitoring } from "./monitoring";
@@ -577,19 +577,27 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      */
     recoverFrom?: number;
     /**
-     * Restores a backup (`backup:latest`, `backup:TIME`, `backup:NAME`), a point of the continuous backups
-     * (docs/continuous-backups.md) (`archive:latest`, `archive:TIME`, `archive:REVISION`, `archive:NAME`) or a snapshot
-     * file on the volume of the member `recoverFrom`. The request runs once, and may then stay. `backup:latest` is the
-     * newest verified backup, and `backup:2026-11-27T03:00:00Z` the newest at or before that time. A file must be in
-     * the volume's root directory. Changing it requests a new recovery. It cannot be an Output, because it decides
-     * whether the restore Job is created.
+     * Restores (docs/config-procedures.md#restore) `backup:latest`, `backup:TIME`, `backup:REVISION`, `backup:NAME`, or
+     * a snapshot file on the volume of the member `recoverFrom`. The request runs once, and may then stay.
+     * `backup:latest` is the newest point that the store can give, continuous backups included. Without those,
+     * `backup:2026-11-27T03:00:00Z` is the newest backup at or before that time; `archive:` in place of `backup:`
+     * refuses that. Changing it requests a new recovery. It cannot be an Output, because it decides whether the restore
+     * Job is created.
      * @default none
      */
     recoverSnapshot?: string;
     /**
-     * Confirms that a serving cluster is rolled back to the backup that `recoverSnapshot` selects. `pulumi up` prints
-     * the value, which works once. The value names the backup and the cluster ID. Without it, `pulumi up` changes
-     * nothing. Changing it stops client writes, takes a safety backup and restores, if the value matches.
+     * Another store (docs/disaster-recovery.md#restore-from-another-store) to restore from, and the `name` of the
+     * cluster in it. It is only read. `latest`, times and revisions then mean that store. A backup's name is found in
+     * both stores. Changing it is applied in place, without restarts. It cannot be an Output, because it decides
+     * whether the objects for its restores are created; its fields may be Outputs.
+     * @default none
+     */
+    recoverStore?: EtcdRecoverStore;
+    /**
+     * Confirms that `recoverSnapshot` replaces the keys of a serving cluster, or newer data in the store. `pulumi up`
+     * prints the value, which works once. The value names the source and the cluster ID. Without it, `pulumi up`
+     * changes nothing. Changing it stops client writes, takes a safety backup and restores, if the value matches.
      * @default none
      */
     confirmRollback?: pulumi.Input<string>;

@@ -2,7 +2,7 @@
 # shellcheck disable=SC2034 # other modules read these globals
 # The member that restores the backup, and the copy of the data directory to its volume; see member/receive.sh.
 #
-# Sets: KUBE_ERROR ROOM_KB TARGET_MINOR
+# Sets: KUBE_ERROR ROOM_KB TARGET_MINOR VOLUME_KB
 
 : "${RECOVERY:?}"                         # the recovery request: ORDINAL NONCE FILE
 MEMBER=$(request_ordinal_of "$RECOVERY")
@@ -10,11 +10,12 @@ TARGET=$SET_NAME-$MEMBER
 FILE=$DATA_ROOT/$(request_snapshot_name "$RECOVERY")
 
 # target_exec INPUT APPLET ARGS...: runs a toolbox applet in the member's container, with the file INPUT as standard input;
-# fails with KUBE_ERROR. The timeout is two minutes, plus one minute per 240 MB of backup.
+# fails with KUBE_ERROR. The timeout is two minutes, plus one minute per 240 MB of snapshot and data directory.
 target_exec() {
-    local input="$1" applet="$2" limit code=0
+    local input="$1" applet="$2" size limit code=0
     shift 2
-    limit=$((120 + $(target_needed_kb) / 4096))
+    size=$(facts_get size)
+    limit=$((120 + ($(target_needed_kb) + ${size:-0} / 1024) / 4096))
     timeout -k 5 "$limit" kubectl --namespace="$POD_NAMESPACE" exec -i "$TARGET" -c etcd -- "/toolbox/$applet" "$@" \
         <"$input" 2>"$SCRATCH_DIR/kube-error.$$" &
     wait $! || code=$?
@@ -36,11 +37,16 @@ target_receive() {
     target_exec "$input" sh /scripts/member/receive.sh "$@"
 }
 
-# target_describe: sets ROOM_KB, the space for a data directory, and TARGET_MINOR, the version of etcd; fails with KUBE_ERROR.
+# target_describe: sets ROOM_KB, the space for a data directory, TARGET_MINOR, the version of etcd, and VOLUME_KB; fails with KUBE_ERROR.
 target_describe() {
     target_receive /dev/null describe >"$SCRATCH_DIR/there" || return 1
     KUBE_ERROR='its answer was cut short'
-    read -r ROOM_KB TARGET_MINOR <"$SCRATCH_DIR/there"
+    read -r ROOM_KB TARGET_MINOR VOLUME_KB <"$SCRATCH_DIR/there"
+}
+
+# target_fitting_size KB: prints a storageSize that is that much larger than the volume. A file system keeps up to a tenth for itself.
+target_fitting_size() {
+    echo "$(((${VOLUME_KB:-0} + $1) * 11 / 10 / 1048576 + 1))Gi"
 }
 
 # target_send: copies the data directory, and compares checksums, because a stream through the API server can end early without an

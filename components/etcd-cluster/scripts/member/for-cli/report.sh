@@ -5,7 +5,6 @@ set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/env.sh"
-. "$SCRIPTS_DIR/member/free-space.sh"
 
 CONTRACT_VERSION=1                        # that of contract/version.ts
 
@@ -65,12 +64,9 @@ print_data() {
     print_lines generation "$DATA_ROOT/life"
 }
 
-# print_space: prints the free space on the volume, which is the working directory, and what a restore may delete there.
+# print_space: prints the free space on the volume, which is the working directory.
 print_space() {
     df -Pk . | awk 'NR == 2 { printf "freeBytes %.0f\n", $4 * 1024 }'
-    du -sk set-aside 2>/dev/null | awk '{ printf "spareBytes %.0f\n", $1 * 1024 }'
-    echo "backupSpaceBytes $(($(free_space_for_backup) * 1024))"
-    if [ -e snapshot.db ]; then stat -c 'uploadBytes %s' snapshot.db || true; fi
 }
 
 main "$@"
