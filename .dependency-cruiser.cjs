@@ -61,7 +61,7 @@ module.exports = {
         ...layers("archiver/", [
             ["main"],
             ["commands"],
-            ["record"],
+            ["record", "choice"],
             ["replay"],
             ["contents"],
             ["store", "etcd", "facts"],

@@ -2,7 +2,9 @@
  * All that `etcd-cluster` and the component may know of the archiver: its queries, and the names of backups and points. A query runs as
  * `archiver.sh QUERY ARGS...`, and prints each result as a line of JSON. Keys and values are in base64, and times in milliseconds.
  */
-export { byAge, formatStamp, parseBackupName, parseManifest, parsePointName, type Manifest } from "./catalogue/names";
+import type { Manifest } from "./catalogue/names";
+
+export { formatStamp, isSafetyBackup, parseBackupName, parsePointName } from "./catalogue/names";
 
 /**
  * The entry point in the archiver's container. With the argument `status`, it prints an `ArchiveStatus` without starting Node.js.
@@ -10,10 +12,15 @@ export { byAge, formatStamp, parseBackupName, parseManifest, parsePointName, typ
  */
 export const ARCHIVER_SCRIPT = "backup/archiver.sh";
 
+/** The container that answers queries in a copy of the Job NAME-backup-list, where no archiver runs. */
+export const LISTING_CONTAINER = "list-backups";
+
 export interface Queries {
+    /** Oldest first. A month may have a thousand bases, so `newest` lists only the last one of each cluster ID. */
+    backups: { args: [bases: "all" | "newest", ...clusterIds: string[]]; result: ListedBackup };
     windows: { args: []; result: ListedWindow };
-    /** A negative `selector` counts milliseconds back from now. The cluster IDs are the newest first. */
-    resolve: { args: [selector: string, ...clusterIds: string[]]; result: ListedPoint };
+    /** The arguments are those of `choose` in choice/choose.ts. */
+    resolve: { args: [source: string, ...clusterIds: string[]]; result: ListedPoint };
     history: { args: [key: string, clusterId: string, since: string]; result: KeyChange };
     compare: { args: [pointName: string, prefix: string]; result: Difference };
     /** Reads one `Difference` from each line of its input. */
@@ -49,17 +56,46 @@ export interface ArchiveStatus {
     problems: string[];
 }
 
-export interface ListedPoint {
+export interface NamedMoment {
     name: string;
     revision: number;
     time: number;
+}
+
+/** A backup, or a point of the continuous backups. The optional fields come from its manifest, or from that of the point's base. */
+export interface ListedPoint extends NamedMoment {
+    kind: "backup" | "archive";
+    /** The `name` of the cluster that it was taken from. */
+    cluster: string;
+    clusterId: string;
+    namespace?: string;
+    /** PROJECT/STACK. */
+    stack?: string;
+    /** Whether this cluster or this stack wrote it. */
+    isOwn: boolean;
+    etcdVersion?: string;
+    /** The database's size in bytes. */
+    size?: number;
     warning?: string;
+}
+
+/** Every field but `manifest` and `isOwn` comes from the backup's path. */
+export interface ListedBackup {
+    cluster: string;
+    clusterId: string;
+    name: string;
+    time: string;
+    revision: string;
+    /** Whether this cluster or this stack wrote it. */
+    isOwn: boolean;
+    /** Undefined if the manifest is not a JSON object. Anyone who can write to the store chooses its values. */
+    manifest?: Manifest;
 }
 
 export interface ListedWindow {
     clusterId: string;
-    from: ListedPoint;
-    to: ListedPoint;
+    from: NamedMoment;
+    to: NamedMoment;
     /** Why the window's history began. */
     reason: string;
 }

@@ -13,8 +13,8 @@ export function readFact(key: string): string {
 export const recordFact = (key: string, value: string): void =>
     fs.appendFileSync(workPath("facts"), `${key} ${value.replace(/\s/g, " ")}\n`);
 
-/** Exits this process once place.sh, the last step of the restore, has ended. */
-export function exitWithRestore(): void {
+/** Exits this process once the pod's leading container, such as place.sh in a restore, has ended. */
+export function exitWhenEnded(): void {
     setInterval(() => {
         if (readFact("ended") !== "") {
             process.exit(0);

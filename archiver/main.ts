@@ -1,18 +1,21 @@
 /**
- * The program behind continuous backups. The component packs it into one file, which runs in the official Node.js image.
+ * The program that reads the store, and writes the continuous backups. The component packs it into one file, which runs in the official Node.js image.
  * It imports nothing from outside this directory but Node.js and etcd-client/.
  */
 import { courier } from "./commands/courier";
+import { idle, keepAwake } from "./commands/idle";
 import { printHistory } from "./commands/history";
 import { apply, compare } from "./commands/prefix";
-import { printPoint, printWindows } from "./commands/queries";
+import { printBackups, printPoint, printWindows } from "./commands/queries";
 import { record } from "./commands/record";
 import { restore } from "./commands/restore";
 import { END, EXIT_NOT_RESTORABLE, type Queries, type Query } from "./contract";
 import { NotRestorable } from "./replay/target";
-import { errorMessage } from "./support";
+import { reportWaits } from "./store/client";
+import { errorMessage, log } from "./support";
 
 const QUERIES: { [Q in Query]: (...args: Queries[Q]["args"]) => Promise<void> } = {
+    backups: printBackups,
     windows: printWindows,
     resolve: printPoint,
     history: printHistory,
@@ -26,7 +29,11 @@ if (name === "record") {
     record();
 } else if (name === "courier") {
     courier();
+} else if (name === "idle") {
+    idle();
 } else {
+    reportWaits(log);
+    keepAwake();
     // process.exit runs the exit handlers, which kill the temporary etcd.
     process.once("SIGTERM", () => process.exit(1));
     COMMANDS[name]!(...args)

@@ -21,6 +21,8 @@ export interface StoredFile {
 export interface Backup extends Moment {
     name: string;
     clusterId: string;
+    /** The name of its cluster, if that is not this cluster's. The paths are then relative to the store's root. */
+    cluster?: string;
     /** The paths of the manifest and the snapshot, in that order. */
     files: string[];
     sizes: number[];
@@ -29,6 +31,8 @@ export interface Backup extends Moment {
 /** The manifest's fields that programs read. Older backups lack some, and any writer to the store may have changed them. */
 export interface Manifest {
     revision?: number;
+    keys?: number;
+    sha256?: string;
     size?: number;
     storedSize?: number;
     keyFingerprint?: string;
@@ -82,6 +86,10 @@ export function groupBackups(files: StoredFile[]): Backup[] {
     }
     return [...found.values()].filter((backup) => backup.files.filter(Boolean).length === 2).sort(byAge);
 }
+
+/** Whether the backup has the data from just before a rollback. */
+export const isSafetyBackup = ({ reason }: Manifest = {}): boolean =>
+    typeof reason === "string" && reason.startsWith("before a rollback");
 
 /** Returns undefined unless the text is a JSON object. */
 export function parseManifest(text: string): Manifest | undefined {

@@ -1,15 +1,27 @@
-/** `windows` and `resolve`: queries that `etcd-cluster` runs in the archiver's pod, which can reach the store. */
+/** `backups`, `windows` and `resolve`: queries that `etcd-cluster` runs in a pod that can reach the store. */
 import { once } from "events";
 
-import { REASONS, type Contents } from "../catalogue/histories";
-import { formatPointName, type Moment } from "../catalogue/names";
+import { REASONS } from "../catalogue/histories";
+import {
+    BASE_UID,
+    byAge,
+    formatPointName,
+    formatStamp,
+    parsePointName,
+    type Backup,
+    type Moment,
+} from "../catalogue/names";
 import { findWindows } from "../catalogue/windows";
-import { listAround, listOutline } from "../contents/archive";
-import type { ArchiveStatus, ListedPoint, Queries, Query } from "../contract";
+import { choose } from "../choice/choose";
+import { isOwn } from "../choice/origin";
+import { listOutline } from "../contents/archive";
+import { listOtherBackups, listOverview } from "../contents/listing";
+import { withStatus } from "../contents/status";
+import { fetchManifests } from "../contents/usable";
+import type { NamedMoment, Queries, Query } from "../contract";
 import { fetchBaseLoginWarnings } from "../replay/logins";
 import { candidateBases } from "../replay/point";
-import { resolve, parseTarget, warningFor } from "../replay/target";
-import { formatTime, MINUTE, statusPort } from "../support";
+import { availableStores, clusterName, inStore } from "../store/client";
 
 export async function emit<Q extends Query>(value: Queries[Q]["result"]): Promise<void> {
     if (!process.stdout.write(`${JSON.stringify(value)}\n`)) {
@@ -17,30 +29,38 @@ export async function emit<Q extends Query>(value: Queries[Q]["result"]): Promis
     }
 }
 
-/** Adds the running archiver's position to a listing. The status is read first, so the listing has all that it reports. */
-async function withStatus<T extends { histories: Contents[] }>(list: () => Promise<T>): Promise<T> {
-    const current = await fetch(`http://127.0.0.1:${statusPort()}/status`, { signal: AbortSignal.timeout(MINUTE) })
-        .then(async (response) => ((await response.json()) as ArchiveStatus).current)
-        .catch(() => undefined);
-    const listed = await list();
-    listed.histories.filter(({ id }) => id === current?.history).forEach((history) => (history.current = current));
-    return listed;
+export const printBackups = (bases: "all" | "newest", ...clusterIds: string[]): Promise<void> =>
+    inStore(availableStores()[0]!, async () => {
+        const all = [...(await listOverview()).backups, ...(await listOtherBackups())].sort(byAge);
+        const backups = bases === "all" ? all : withoutOlderBases(all);
+        const manifests = await fetchManifests(backups);
+        for (const [index, backup] of backups.entries()) {
+            const { cluster = clusterName(), clusterId, name, time, revision } = backup;
+            const manifest = manifests[index];
+            const path = { cluster, clusterId, name, time: formatStamp(time), revision: String(revision) };
+            await emit<"backups">({ ...path, isOwn: isOwn(backup, manifest, clusterIds), manifest });
+        }
+    });
+
+function withoutOlderBases(backups: Backup[]): Backup[] {
+    const isBase = ({ name }: Backup) => parsePointName(name)!.id.startsWith(BASE_UID);
+    const newest = new Map(backups.filter(isBase).map((base) => [base.clusterId, base]));
+    return backups.filter((backup) => !isBase(backup) || newest.get(backup.clusterId) === backup);
 }
 
-export async function printWindows(): Promise<void> {
-    const { histories } = await withStatus(async () => ({ histories: await listOutline() }));
-    for (const { history, from, to } of histories.flatMap(findWindows)) {
-        const listed = (moment: Moment): ListedPoint => ({ ...moment, name: formatPointName(moment, history.id) });
-        const { clusterId, reason } = history;
-        await emit<"windows">({ clusterId, from: listed(from), to: listed(to), reason: REASONS[reason] });
-    }
-}
+export const printWindows = (): Promise<void> =>
+    inStore(availableStores()[0]!, async () => {
+        const { histories } = await withStatus(async () => ({ histories: await listOutline() }));
+        for (const { history, from, to } of histories.flatMap(findWindows)) {
+            const listed = (moment: Moment): NamedMoment => ({ ...moment, name: formatPointName(moment, history.id) });
+            const { clusterId, reason } = history;
+            await emit<"windows">({ clusterId, from: listed(from), to: listed(to), reason: REASONS[reason] });
+        }
+    });
 
-/** A negative `selector` counts milliseconds back from now, on this pod's clock, which also timestamps the revisions. */
-export async function printPoint(selector: string, ...clusterIds: string[]): Promise<void> {
-    const absolute = selector.startsWith("-") ? formatTime(Date.now() + Number(selector)) : selector;
-    const point = await resolve(await withStatus(() => listAround(parseTarget(absolute))), absolute, ...clusterIds);
-    const { name, revision, time } = point;
-    const warnings = [warningFor(point) ?? [], await fetchBaseLoginWarnings(candidateBases(point)[0]!, point)].flat();
-    await emit<"resolve">({ name, revision, time, warning: warnings.join(". ") || undefined });
+export async function printPoint(source: string, ...clusterIds: string[]): Promise<void> {
+    const { store, found, listed } = await choose(source, clusterIds);
+    const lacking =
+        "history" in found ? await inStore(store, () => fetchBaseLoginWarnings(candidateBases(found)[0]!, found)) : [];
+    await emit<"resolve">({ ...listed, warning: [listed.warning ?? [], lacking].flat().join(". ") || undefined });
 }

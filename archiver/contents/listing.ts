@@ -3,7 +3,7 @@ import * as path from "path";
 
 import { groupHistories, hourStamp, type Contents, type History } from "../catalogue/histories";
 import { groupBackups, type Backup } from "../catalogue/names";
-import { list } from "../store/client";
+import { clusterName, list, listNeighbors } from "../store/client";
 import { MINUTE } from "../support";
 import { cacheHour } from "./outline";
 
@@ -20,6 +20,22 @@ export async function listHistories(clusterId: string): Promise<Contents[]> {
 export async function listOverview(clusterId = ""): Promise<{ histories: Contents[]; backups: Backup[] }> {
     const files = await list({ directory: clusterId, depth: clusterId ? 3 : 4 });
     return { histories: groupHistories(files), backups: groupBackups(files) };
+}
+
+/** Lists the backups of the clusters with other names. */
+export async function listOtherBackups(): Promise<Backup[]> {
+    const files = await listNeighbors();
+    const clusters = new Set(files.flatMap(({ path }) => /^[a-z0-9-]+(?=\/)/.exec(path) ?? []));
+    clusters.delete(clusterName());
+    return [...clusters].flatMap((cluster) => {
+        const own = files.filter(({ path }) => path.startsWith(`${cluster}/`));
+        const backups = groupBackups(own.map(({ path, size }) => ({ path: path.slice(cluster.length + 1), size })));
+        return backups.map((backup) => ({
+            ...backup,
+            cluster,
+            files: backup.files.map((file) => `${cluster}/${file}`),
+        }));
+    });
 }
 
 /** Lists a history's hour directories, oldest first. */

@@ -14,7 +14,7 @@ const backupIdentity = ({ name, sizes }: Backup): string => `${name} ${sizes[0]!
 /** Returns the histories without their unreadable bases and segments. `flaws` has a sentence for each cause. */
 export async function fetchAllUsable(histories: Contents[]): Promise<Usable[]> {
     const keys = ["", ...(await call("keys", undefined))];
-    await readManifests(histories.flatMap(({ bases }) => bases).filter((base) => !manifests.has(backupIdentity(base))));
+    await fetchManifests(histories.flatMap(({ bases }) => bases));
     return histories.map((history) => {
         const flaws = new Set<string>();
         const passes = (flaw?: string) => {
@@ -51,23 +51,35 @@ export async function fetchUsableAmong(all: Contents[], choose: (history: Conten
     return results;
 }
 
-const missingKey = (fingerprint: string): string =>
+export const missingKey = (fingerprint: string): string =>
     `files are encrypted with the key of fingerprint ${fingerprint}, which the Secret of backup.encryptionKeySecret lacks. Add that key to it under any name`;
 
-function findDamage({ name, sizes }: Backup, manifest?: Manifest): string | undefined {
+export function findDamage({ name, sizes }: Backup, manifest?: Manifest, noun = "base"): string | undefined {
     const uploaded = storedBytes(manifest);
     if (uploaded === undefined) {
-        return `the manifest of base ${name} is damaged, or in a cold storage class`;
+        return `the manifest of ${noun} ${name} is damaged, or in a cold storage class`;
     }
-    return uploaded === sizes[1] ? undefined : `base ${name} has ${sizes[1]!} bytes instead of ${uploaded}`;
+    return uploaded === sizes[1] ? undefined : `${noun} ${name} has ${sizes[1]!} bytes instead of ${uploaded}`;
 }
 
-async function readManifests(bases: Backup[]): Promise<void> {
-    const contents = await download(bases.map(({ files }) => ({ path: files[0]! })));
-    for (const [index, base] of bases.entries()) {
-        const manifest = parseManifest(contents[index]?.toString() ?? "");
-        if (manifest) {
-            manifests.set(backupIdentity(base), manifest);
+/** Returns each backup's manifest, or undefined if that is unreadable. */
+export async function fetchManifests(backups: Backup[]): Promise<(Manifest | undefined)[]> {
+    const unknown = backups.filter((backup) => !manifests.has(backupIdentity(backup)));
+    for (const isFromRoot of [false, true]) {
+        const batch = unknown.filter(({ cluster }) => (cluster !== undefined) === isFromRoot);
+        const contents = await download(
+            batch.map(({ files }) => ({ path: files[0]! })),
+            isFromRoot,
+        );
+        for (const [index, backup] of batch.entries()) {
+            const manifest = parseManifest(contents[index]?.toString() ?? "");
+            if (manifest) {
+                manifests.set(backupIdentity(backup), manifest);
+            }
         }
     }
+    return backups.map((backup) => manifests.get(backupIdentity(backup)));
 }
+
+export const fetchManifest = async (backup: Backup): Promise<Manifest | undefined> =>
+    (await fetchManifests([backup]))[0];

@@ -4,7 +4,8 @@ import { formatPointName, parsePointName, type Moment } from "../catalogue/names
 import { findWindows, type Window } from "../catalogue/windows";
 import type { Archive, Target } from "../contents/archive";
 import { readFirstIntact, TOLERANCE, type Revision } from "../contents/segments";
-import { errorMessage, formatTime } from "../support";
+import type { NamedMoment } from "../contract";
+import { formatTime } from "../support";
 
 export interface Point extends Moment {
     history: Contents;
@@ -22,69 +23,54 @@ export function parseTarget(selector: string): Target {
         : { field: "revision", value: revision };
 }
 
-const pointAt = (history: Contents, { revision, time }: Moment): Point => ({
+export const pointAt = (history: Contents, { revision, time }: Moment): Point => ({
     history,
     revision,
     time,
     name: formatPointName({ revision, time }, history.id),
 });
 
-const formatChoices = (points: Point[]): string =>
-    points
-        .map(({ name, time, revision }) => `archive:${name} (${formatTime(time)}, revision ${revision})`)
-        .join(" or ");
+export const formatChoice = (kind: "backup" | "archive", { name, time, revision }: NamedMoment): string =>
+    `${kind}:${name} (${formatTime(time)}, revision ${revision})`;
+
+const formatChoices = (points: Point[]): string => points.map((point) => formatChoice("archive", point)).join(" or ");
+
+/** Only for commands/prefix.ts, until that uses `choose`. */
+export const resolve = (archive: Archive, name: string, ..._: string[]): Promise<Point> =>
+    Promise.resolve(
+        findNamedPoint(archive, name) ?? Promise.reject(new NotRestorable(`${name} is outside the windows`)),
+    );
+
+/** Returns the point with that name, or undefined if no window has it. */
+export function findNamedPoint({ histories }: Archive, name: string): Point | undefined {
+    const named = parsePointName(name)!;
+    const history = histories.find(({ id }) => id === named.id);
+    const isHeld = history && findWindows(history).some((window) => contains(window, "revision", named.revision));
+    return isHeld ? pointAt(history, named) : undefined;
+}
 
 /**
- * Only a point's name selects an ID outside `clusterIds`, because clusters may share a name. Those are the cluster's own, which is
- * `none` in a new stack, and then the ones that it had before its recoveries.
+ * Returns the point at a time or a revision, or undefined if no window has it. It never answers with an ID outside `clusterIds`, which
+ * are the newest first, because clusters may share a name.
  */
-export const resolve = (archive: Archive, selector: string, ...clusterIds: string[]): Promise<Point> =>
-    find(archive, selector, clusterIds).catch((error: unknown) => {
-        const flaws = error instanceof NotRestorable ? (archive.flaws ?? []).slice(0, 3) : [];
-        throw flaws.length > 0 ? new NotRestorable(`${errorMessage(error)}. In the store, ${flaws.join("; ")}`) : error;
-    });
-
-async function find(archive: Archive, selector: string, clusterIds: string[]): Promise<Point> {
-    const all = archive.histories.flatMap(findWindows);
-    if (all.length === 0) {
-        throw new NotRestorable("the store has no continuous backup of this cluster. Use backup:latest instead");
-    }
-    const named = parsePointName(selector);
-    if (named) {
-        const own = all.filter(({ history }) => history.id === named.id);
-        const window = own.find((each) => contains(each, "revision", named.revision));
-        if (!window) {
-            throw outsideWindowsError(selector, own.length > 0 ? own : all, "revision", named.revision);
-        }
-        return pointAt(window.history, named);
-    }
-    const ids = [...new Set(all.map(({ history }) => history.clusterId))];
-    // A newer cluster may have backups, but no window.
-    const stored = new Set([...archive.histories, ...archive.backups].map(({ clusterId }) => clusterId));
-    const ownIds = clusterIds[0] === "none" && stored.size === 1 ? ids : clusterIds;
-    if (selector === "latest") {
-        const id = ownIds.find((each) => stored.has(each));
-        const own = all.filter(({ history }) => history.clusterId === id);
-        if (own.length > 0) {
-            return findLatestPoint(archive, own);
-        }
-        const ends = ids.map((each) => findHistoryEnd(all, each));
-        return refuseAmbiguous(selector, id, ends);
-    }
-    const { field, value } = parseTarget(selector);
+export async function findPoint(
+    { histories }: Archive,
+    { field, value }: Target,
+    clusterIds: string[],
+): Promise<Point | undefined> {
     const locate = (window: Window) =>
         field === "time" ? findPointAtTime(window, value) : findPointAtRevision(window, value);
-    const matching = all.filter((window) => contains(window, field, value));
-    const id = ownIds.find((each) => matching.some(({ history }) => history.clusterId === each));
-    const ownMatching = matching.filter(({ history }) => history.clusterId === id);
+    const matching = histories.flatMap(findWindows).filter((window) => contains(window, field, value));
+    const id = clusterIds.find((each) => matching.some(({ history }) => history.clusterId === each));
+    const own = matching.filter(({ history }) => history.clusterId === id);
     // Two archivers may have recorded the same time, but a revision may have been used twice.
-    if (ownMatching.length === 1 || (ownMatching.length > 1 && field === "time")) {
-        return locate(ownMatching.at(-1)!);
+    if (own.length > 1 && field === "revision") {
+        const points = await Promise.all(own.map(locate));
+        throw new NotRestorable(
+            `revision ${value} is in several histories, so it needs a point's name. Choose ${formatChoices(points)}`,
+        );
     }
-    if (matching.length === 0) {
-        throw outsideWindowsError(selector, all, field, value);
-    }
-    return refuseAmbiguous(selector, id, await Promise.all(matching.map(locate)));
+    return own.length > 0 ? locate(own.at(-1)!) : undefined;
 }
 
 /** Warns if the point's history was abandoned after a failed verification. Only its bases are then known to be right. */
@@ -96,63 +82,6 @@ export function warningFor({ history, revision }: Point): string | undefined {
 
 const contains = ({ from, to }: Window, field: keyof Moment, value: number): boolean =>
     from[field] <= value && value <= to[field];
-
-function refuseAmbiguous(selector: string, ownId: string | undefined, points: Point[]): never {
-    const cause = points.some(({ history }) => history.clusterId === ownId)
-        ? "is in several histories, so it needs a point's name"
-        : "belongs to another cluster ID, so it needs a point's name: every restore creates a new ID, and clusters may share a name";
-    throw new NotRestorable(
-        `archive:${selector} ${cause}. Choose ${points.map((point) => `${formatChoices([point])} of cluster ${point.history.clusterId}`).join(" or ")}`,
-    );
-}
-
-function outsideWindowsError(selector: string, windows: Window[], field: keyof Moment, value: number): NotRestorable {
-    const ends = windows.flatMap(({ history, from, to }) => [pointAt(history, from), pointAt(history, to)]);
-    ends.sort((a, b) => a[field] - b[field]);
-    const before = ends.filter((end) => end[field] <= value).at(-1);
-    const after = ends.find((end) => end[field] > value);
-    const cause = !before
-        ? "it is before the oldest base"
-        : !after
-          ? "it is after the last time or revision that is known to be archived"
-          : "it is in a gap";
-    return new NotRestorable(
-        `archive:${selector} is outside the windows that can be restored: ${cause}. The nearest is ${formatChoices([before, after].filter((end) => end !== undefined))}`,
-    );
-}
-
-function findHistoryEnd(windows: Window[], clusterId: string): Point {
-    const own = windows.filter(({ history }) => history.clusterId === clusterId);
-    const { history, to } = own.sort((a, b) => a.to.time - b.to.time).at(-1)!;
-    return pointAt(history, to);
-}
-
-/** Returns the end of the newest window, or refuses if the store shows that there were later writes. */
-function findLatestPoint({ histories, backups }: Archive, own: Window[]): Point {
-    const end = findHistoryEnd(own, own[0]!.history.clusterId);
-    const { clusterId } = end.history;
-    const isLater = (time: number, revision: number) => time > end.time + TOLERANCE && revision !== end.revision;
-    const backup = backups.filter((each) => each.clusterId === clusterId && each.revision > end.revision).at(-1);
-    if (backup && isLater(backup.time, backup.revision)) {
-        throw new NotRestorable(
-            `the archive ends before the newest backup. Choose backup:${backup.name} or ${formatChoices([end])}`,
-        );
-    }
-    const isCutOff = histories.some((history) =>
-        history === end.history
-            ? Math.max(history.listedUpTo ?? 0, history.current?.revision ?? 0) > end.revision
-            : history.clusterId === clusterId &&
-              (isLater(history.time, history.revision) ||
-                  history.segments.some(({ time, last }) => isLater(time, last))),
-    );
-    if (isCutOff) {
-        throw new NotRestorable(
-            `the latest writes cannot be restored, because a segment or a base is missing. The nearest is ${formatChoices([end])}`,
-        );
-    }
-    // Users may have changed since the last write.
-    return pointAt(end.history, { ...end, time: Math.max(end.time, end.history.logins.at(-1)?.time ?? 0) });
-}
 
 async function fetchRevisionsAround({ history }: Window, revision: number): Promise<Revision[]> {
     const segments = history.segments.filter(({ first, last }) => first <= revision && revision <= last);

@@ -1,17 +1,46 @@
 /** The store's client, for the container without credentials. Every failure of the store is a StoreError. */
+import { AsyncLocalStorage } from "async_hooks";
 import { once } from "events";
 import * as fs from "fs";
 import * as net from "net";
 import { setTimeout as sleep } from "timers/promises";
 
 import type { StoredFile } from "../catalogue/names";
-import { HOUR, MINUTE, Timer } from "../support";
+import { HOUR, MINUTE, SECOND, Timer, variable } from "../support";
 import type { Listing, OPERATIONS, Upload } from "./operations";
-import { receiveItems, receiveMessages, send, socketPath, StoreError } from "./wire";
+import { receiveItems, receiveMessages, send, courierPath, StoreError, type StoreName } from "./wire";
 
 type Name = keyof typeof OPERATIONS;
 type ResultOf<N extends Name> = ReturnType<(typeof OPERATIONS)[N]> extends AsyncIterable<infer T> ? T : never;
 type RequestOf<N extends Name> = Parameters<(typeof OPERATIONS)[N]>[0];
+
+const selected = new AsyncLocalStorage<StoreName>();
+
+/** Sends the requests of `work` to that store's courier. All other requests go to the stack's own store. */
+export const inStore = <T>(store: StoreName, work: () => Promise<T>): Promise<T> => selected.run(store, work);
+
+export const currentStore = (): StoreName => selected.getStore() ?? "own";
+
+/** The stores that this pod has a courier for, the stack's own first. */
+export const availableStores = (): StoreName[] => (process.env.STORES ?? "own").split(" ") as StoreName[];
+
+/** The cluster's name in the current store. */
+export const clusterName = (): string => variable(currentStore() === "own" ? "SET_NAME" : "SOURCE_NAME");
+
+const PATIENCE = 10 * SECOND;
+let reportWait: ((text: string) => void) | undefined;
+
+/** From now on, `report` is called every ten seconds while a listing or a small download has not ended. */
+export function reportWaits(report: (text: string) => void): void {
+    reportWait = report;
+}
+
+function reportingWait<T>(request: string, answer: Promise<T>): Promise<T> {
+    let waited = 0;
+    const report = () => reportWait?.(`waiting for the store to ${request} (${(waited += PATIENCE) / SECOND} s)`);
+    const timer = setInterval(report, PATIENCE);
+    return answer.finally(() => clearInterval(timer));
+}
 
 /** Runs a function of operations.ts in the courier, and returns its results. */
 export async function call<N extends Name>(
@@ -52,7 +81,7 @@ export async function call<N extends Name>(
 /** Retries for that long, because the courier may still be starting. */
 async function connect(milliseconds: number): Promise<net.Socket> {
     for (const timeout = new Timer(milliseconds); ; await sleep(100)) {
-        const socket = net.connect(socketPath());
+        const socket = net.connect(courierPath(currentStore(), "socket"));
         if (await once(socket, "connect").catch(() => undefined)) {
             return socket;
         } else if (timeout.isDue) {
@@ -61,14 +90,21 @@ async function connect(milliseconds: number): Promise<net.Socket> {
     }
 }
 
-export const list = async (listing: Listing): Promise<StoredFile[]> => (await call("list", listing)).flat();
+export const list = async (listing: Listing): Promise<StoredFile[]> =>
+    (await reportingWait("list its files", call("list", listing))).flat();
+
+/** Lists the snapshots and manifests of all clusters, with paths from the store's root. */
+export const listNeighbors = async (): Promise<StoredFile[]> =>
+    (await reportingWait("list its files", call("listNeighbors", undefined))).flat();
 
 export const upload = (file: string, target: string, options?: Omit<Upload, "target">): Promise<unknown> =>
     call("put", { target, ...options }, () => fs.createReadStream(file));
 
 /** Returns each file's content: empty if the file is unreadable, and undefined if it does not exist. */
-export const download = async (files: { path: string }[]): Promise<(Buffer | undefined)[]> =>
-    files.length === 0 ? [] : call("get", { paths: files.map(({ path }) => path) });
+export const download = async (files: { path: string }[], isFromRoot = false): Promise<(Buffer | undefined)[]> =>
+    files.length === 0
+        ? []
+        : reportingWait("send files", call("get", { paths: files.map(({ path }) => path), isFromRoot }));
 
 export const read = async (file: StoredFile): Promise<Buffer> => requireContent(file, (await download([file]))[0]);
 

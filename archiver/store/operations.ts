@@ -9,7 +9,7 @@ import * as path from "path";
 import { encryptionKeyId, withoutKey } from "../catalogue/histories";
 import type { StoredFile } from "../catalogue/names";
 import { MINUTE, variable, workPath } from "../support";
-import { rclone, remoteName, type Context, type LogEntry } from "./rclone";
+import { rclone, refuseEscapes, remoteName, storeRoot, type Context, type LogEntry } from "./rclone";
 import { runStep } from "./scripts";
 import { StoreError } from "./wire";
 
@@ -26,8 +26,7 @@ async function* list({ directory, depth = 1, only }: Listing, context: Context):
     const input = only?.map((name) => `/${name}/*`);
     try {
         for await (const lines of rclone(context, "list", args, { input })) {
-            const found = lines.matchAll(/^(-?\d+);(.+)$/gm);
-            yield Array.from(found, ([, size, name]) => ({ path: path.join(directory, name!), size: Number(size) }));
+            yield parseFiles(lines, directory);
         }
     } catch (error) {
         if (!(error instanceof StoreError && error.code === "missing")) {
@@ -40,14 +39,39 @@ async function* list({ directory, depth = 1, only }: Listing, context: Context):
     }
 }
 
-/** Only Azure's hierarchical namespace answers 404 for a directory without files. A SAS may forbid listing its container. */
+const parseFiles = (lines: string, directory: string): StoredFile[] =>
+    Array.from(lines.matchAll(/^(-?\d+);(.+)$/gm), ([, size, name]) => ({
+        path: path.join(directory, name!),
+        size: Number(size),
+    }));
+
+/** Yields what it can read of the backups of all clusters. Other directories of a volume or a bucket may be forbidden. */
+async function* listNeighbors(_: undefined, context: Context): AsyncGenerator<StoredFile[]> {
+    const args = ["lsf", "--format=sp", "--recursive", "--files-only", "--include=/*/*/*.{db*,json}", storeRoot()];
+    try {
+        for await (const lines of rclone(context, "list", args)) {
+            yield parseFiles(lines, "");
+        }
+    } catch (error) {
+        if (!(error instanceof StoreError && (error.code === "missing" || FORBIDDEN.test(error.message)))) {
+            throw error;
+        }
+    }
+}
+
+const FORBIDDEN = /\b403\b|Authorization|denied/i;
+
+/** Only a volume and Azure's hierarchical namespace lack a directory without files. A SAS may forbid listing its container. */
 async function detectRealDirectories(context: Context): Promise<boolean> {
+    if (path.isAbsolute(storeRoot())) {
+        return true;
+    }
     const container = variable("DESTINATION").split("/")[0]!;
     return (
         process.env.RCLONE_CONFIG_STORE_TYPE === "azureblob" &&
         runToEnd(rclone(context, "list", ["lsf", "--dirs-only", container])).then(
             () => true,
-            (error: Error) => /\b403\b|Authorization/.test(error.message),
+            (error: Error) => FORBIDDEN.test(error.message),
         )
     );
 }
@@ -96,9 +120,13 @@ const isUnreadable = ({ msg, object = "" }: LogEntry): boolean =>
     UNDECRYPTABLE.test(msg) || (IN_COLD_STORAGE.test(msg) && object.endsWith(".json"));
 
 /** Yields the decrypted content of each file in order. It is empty if the file is unreadable, and undefined if it does not exist. */
-async function* get({ paths }: { paths: string[] }, context: Context): AsyncGenerator<Buffer | undefined> {
+async function* get(
+    { paths, isFromRoot }: { paths: string[]; isFromRoot?: boolean },
+    context: Context,
+): AsyncGenerator<Buffer | undefined> {
     const files = path.join(context.directory, "files");
-    const remote = remoteName("", ...paths);
+    refuseEscapes(paths);
+    const remote = isFromRoot ? storeRoot() : remoteName("");
     const unreadable = new Set<string | undefined>();
     const onLog = (entry: LogEntry) => {
         if (isUnreadable(entry)) {
@@ -128,7 +156,8 @@ async function* get({ paths }: { paths: string[] }, context: Context): AsyncGene
 }
 
 async function remove({ paths }: { paths: string[] }, context: Context): Promise<void> {
-    const args = ["delete", "--no-traverse", "--files-from-raw=-", remoteName("", ...paths)];
+    refuseEscapes(paths);
+    const args = ["delete", "--no-traverse", "--files-from-raw=-", remoteName("")];
     await runToEnd(rclone(context, "delete", args, { input: paths, timeout: 20 * MINUTE }));
 }
 
@@ -144,21 +173,18 @@ async function* keys(): AsyncGenerator<string> {
     }
 }
 
-const STEPS = ["check-writer", "copy", "publish", "fetch"] as const;
+const STEPS = ["check-writer", "copy", "publish"] as const;
 
 interface StepRequest {
     step: (typeof STEPS)[number];
     /** The step's work directory, from `inDirectory`. */
     directory: string;
-    /** The backup to fetch. */
-    name?: string;
 }
 
-/** Runs a step of a backup or a restore. It is not aborted if the client disconnects, so it leaves no partial upload. */
-async function step({ step, directory, name = "" }: StepRequest): Promise<void> {
+/** Runs a step of a backup. It is not aborted if the client disconnects, so it leaves no partial upload. */
+async function step({ step, directory }: StepRequest): Promise<void> {
     const env = {
-        BACKUP_SELECTOR: name,
-        RESULTS_NAME: step === "fetch" ? "" : (process.env.BASE_RESULTS ?? ""),
+        RESULTS_NAME: process.env.BASE_RESULTS ?? "",
         // The archiver decides which of its bases to delete.
         RETENTION: "bucket",
     };
@@ -166,6 +192,22 @@ async function step({ step, directory, name = "" }: StepRequest): Promise<void> 
         throw new StoreError("refused", `${step} is no step of this container`);
     }
     await runStep(step, workPath("archiver", path.basename(directory)), env);
+}
+
+interface FetchRequest {
+    /** The snapshot's path from the store's root. */
+    file: string;
+    /** The fingerprint of its encryption key, or "". */
+    key: string;
+    /** The directory for snapshot.db, from `inDirectory`. */
+    directory: string;
+}
+
+/** Downloads and unpacks a snapshot. */
+async function fetch({ file, key, directory }: FetchRequest): Promise<void> {
+    refuseEscapes([file]);
+    const env = { BACKUP_FILE: file, KEY_FINGERPRINT: key, RESULTS_NAME: "" };
+    await runStep("fetch", workPath("archiver", path.basename(directory)), env);
 }
 
 const stop = (): Promise<void> => process.exit(0);
@@ -176,4 +218,4 @@ async function runToEnd(output: AsyncIterator<string>): Promise<void> {
     }
 }
 
-export const OPERATIONS = { list, put, get, delete: remove, keys, step, stop };
+export const OPERATIONS = { list, listNeighbors, put, get, fetch, delete: remove, keys, step, stop };

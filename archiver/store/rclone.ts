@@ -34,13 +34,21 @@ interface Options {
     onLog?: (entry: LogEntry) => void;
 }
 
-/** Returns rclone's name for a directory. Throws if `directory` or one of `others` leads out of the cluster's directory. */
-export function remoteName(directory: string, ...others: string[]): string {
-    const outside = [directory, ...others].find((each) => /(^|\/)\.\.(\/|$)|[\r\n]/.test(each));
+/** The directory that holds a directory for each cluster name. It ends with a slash. */
+export const storeRoot = (): string => variable("DESTINATION").replace(/\/?$/, "/");
+
+/** Throws if a path leads out of the directory that it is relative to. */
+export function refuseEscapes(paths: string[]): void {
+    const outside = paths.find((each) => /(^|\/)\.\.(\/|$)|[\r\n]/.test(each));
     if (outside !== undefined) {
         throw new StoreError("refused", `${outside} is outside this cluster's directory`);
     }
-    const root = `${variable("DESTINATION").replace(/\/$/, "")}/${variable("SET_NAME")}`;
+}
+
+/** Returns rclone's name for a directory of the cluster. */
+export function remoteName(directory: string): string {
+    refuseEscapes([directory]);
+    const root = `${storeRoot()}${variable("SET_NAME")}`;
     return directory === "" ? root : `${root}/${directory}`;
 }
 

@@ -2,21 +2,31 @@
 import * as fs from "fs";
 import * as net from "net";
 
-import { errorMessage, workPath } from "../support";
+import { errorMessage } from "../support";
 import { OPERATIONS } from "./operations";
 import type { Context } from "./rclone";
-import { receiveItems, receiveMessages, send, socketPath, StoreError, type Message } from "./wire";
+import { receiveItems, receiveMessages, send, courierPath, StoreError, type Message, type StoreName } from "./wire";
 
 type Operation = (request: unknown, context: Context) => AsyncIterable<unknown> | Promise<void>;
 
-export function serveStore(): net.Server {
+/** All that the courier of a source does, whatever its credentials would allow. */
+const READ_ONLY = ["list", "listNeighbors", "get", "fetch", "keys", "stop"];
+
+export function serveStore(store: StoreName = "own"): net.Server {
     // The work directory may hold files from before a container restart.
-    fs.rmSync(workPath("courier"), { recursive: true, force: true, maxRetries: 3 });
-    fs.mkdirSync(workPath("courier"), { recursive: true });
-    return net.createServer((socket) => void serve(socket.on("error", () => {}))).listen(socketPath());
+    fs.rmSync(courierPath(store), { recursive: true, force: true, maxRetries: 3 });
+    fs.mkdirSync(courierPath(store), { recursive: true });
+    const server = net.createServer(
+        (socket) =>
+            void serve(
+                socket.on("error", () => {}),
+                store,
+            ),
+    );
+    return server.listen(courierPath(store, "socket"));
 }
 
-async function serve(socket: net.Socket): Promise<void> {
+async function serve(socket: net.Socket, store: StoreName): Promise<void> {
     const messages = receiveMessages(socket);
     const gone = new AbortController();
     socket.once("close", () => gone.abort());
@@ -24,7 +34,10 @@ async function serve(socket: net.Socket): Promise<void> {
     let last: Message | undefined;
     try {
         const { operation, request } = (await messages.next()).value as Message & { kind: "request" };
-        directory = fs.mkdtempSync(workPath("courier", "request-"));
+        if (store === "source" && !READ_ONLY.includes(operation)) {
+            throw new StoreError("refused", `the store of recoverStore is only read, so ${operation} is refused`);
+        }
+        directory = fs.mkdtempSync(courierPath(store, "request-"));
         const context = { directory, input: receiveItems<Buffer>(messages), signal: gone.signal };
         const results = (OPERATIONS[operation as keyof typeof OPERATIONS] as Operation)(request, context);
         for await (const item of results instanceof Promise ? await results.then(() => []) : results) {

@@ -5,7 +5,11 @@ import * as v8 from "v8";
 import { addPrefix, FrameReader } from "../../etcd-client/frames";
 import { workPath } from "../support";
 
-export const socketPath = (): string => workPath("courier", "socket");
+/** The stack's own store, or the one of `recoverStore`. Each has a courier. */
+export type StoreName = "own" | "source";
+
+export const courierPath = (store: StoreName, name = ""): string =>
+    workPath(store === "own" ? "courier" : "courier-source", name);
 
 /** `code` is `missing`, `timeout`, `refused`, `unavailable`, `internal`, or the cause of a backup's failure, such as `store` or `key`. */
 export class StoreError extends Error {

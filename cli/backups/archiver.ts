@@ -1,4 +1,4 @@
-/** Reads the continuous backups through the archiver's pod, which can reach the store and runs while etcd is down. */
+/** Reads the store through the archiver's program, in the archiver's pod or a temporary one. Both run while etcd is down. */
 import { createInterface } from "readline";
 import { Readable } from "stream";
 
@@ -8,21 +8,27 @@ import {
     ARCHIVER_SCRIPT,
     END,
     EXIT_NOT_RESTORABLE,
+    LISTING_CONTAINER,
     type ListedPoint,
     type ListedWindow,
     type Queries,
     type Query,
 } from "../../archiver/contract";
 import { SHELL, ARCHIVER_CONTAINER, millisecondsAgo, pointSelector } from "../../components/etcd-cluster/for-cli";
-import { refuseOtherVersion } from "../cluster/contract-version";
+import { hasOwnVersion } from "../cluster/contract-version";
 import { extractError, waitForExit } from "../cluster/kubectl";
-import { createdAt } from "../cluster/pods";
+import { allContainers, createdAt } from "../cluster/pods";
 import { findObject, type Objects, type View } from "../cluster/view";
 import { Refusal, UsageError } from "../terminal/errors";
 import { log, printable } from "../terminal/output";
+import { startReader } from "./reader";
 
-export const isContinuous = (view: Objects): boolean =>
-    findObject(view, "Job", view.cluster.names.replayTemplate) !== undefined || findArchiver(view) !== undefined;
+/** Without the archiver's pod, the template of a backup shows it: that leaves the bases to the archiver. */
+export function isContinuous(view: Objects): boolean {
+    const template = findObject(view, "Job", view.cluster.names.safetyTemplate)?.spec?.template.spec;
+    const keepsBases = allContainers(template).some(({ env }) => env?.some(({ name }) => name === "KEEP_BASES"));
+    return keepsBases || findArchiver(view) !== undefined;
+}
 
 /** The newest pod in which the archiver runs. An older one may be Ready, but have another store than a restore would read. */
 export function findArchiver({ objects }: Objects): string | undefined {
@@ -35,17 +41,36 @@ export function findArchiver({ objects }: Objects): string | undefined {
     return running[0]?.metadata?.name;
 }
 
-export function inArchiver(pod: string, args: string[], flags: string[] = []): string[] {
-    return [
-        "exec",
-        ...flags,
-        pod,
-        `--container=${ARCHIVER_CONTAINER}`,
-        "--",
-        SHELL,
-        `/scripts/${ARCHIVER_SCRIPT}`,
-        ...args,
-    ];
+export function inArchiver(
+    pod: string,
+    args: string[],
+    flags: string[] = [],
+    container = ARCHIVER_CONTAINER,
+): string[] {
+    return ["exec", ...flags, pod, `--container=${container}`, "--", SHELL, `/scripts/${ARCHIVER_SCRIPT}`, ...args];
+}
+
+/** Where queries run. */
+interface Host {
+    pod: string;
+    container: string;
+    stop?: () => Promise<void>;
+}
+
+async function openHost(view: Objects & { host?: Host }): Promise<Host> {
+    if (view.host) {
+        return { ...view.host, stop: undefined };
+    }
+    const pod = findArchiver(view);
+    return pod && hasOwnVersion(findObject(view, "Pod", pod)!)
+        ? { pod, container: ARCHIVER_CONTAINER }
+        : { ...(await startReader(view.cluster)), container: LISTING_CONTAINER };
+}
+
+/** Lets the queries on the view that `work` gets share one temporary pod. That pod ends after two minutes without a query. */
+export async function withStore<V extends Objects, T>(view: V, work: (view: V) => Promise<T>): Promise<T> {
+    const host = await openHost(view);
+    return work({ ...view, host }).finally(host.stop);
 }
 
 /** Runs a query of the archiver's program, shows its progress, and yields its results. */
@@ -55,19 +80,23 @@ export async function* query<Q extends Query>(
     args: Queries[Q]["args"],
     input?: Readable,
 ): AsyncGenerator<Queries[Q]["result"]> {
-    const { cluster } = view;
-    if (!isContinuous(view)) {
-        throw new Refusal(
-            "continuous backups are not enabled. See docs/continuous-backups.md, 'Enable continuous backups'.",
-        );
+    const host = await openHost(view);
+    try {
+        yield* runQuery(view, host, name, args, input);
+    } finally {
+        await host.stop?.();
     }
-    const pod = findArchiver(view);
-    if (!pod) {
-        throw new Error(`the archiver is not running. Next: ${cluster.command("doctor")}`);
-    }
-    refuseOtherVersion([findObject(view, "Pod", pod)!]);
+}
+
+async function* runQuery<Q extends Query>(
+    { cluster }: Objects,
+    { pod, container }: Host,
+    name: Q,
+    args: Queries[Q]["args"],
+    input?: Readable,
+): AsyncGenerator<Queries[Q]["result"]> {
     const command = [...(input ? [] : ["--attached"]), name, ...args];
-    const child = cluster.kubectl.start(inArchiver(pod, command, ["--stdin"]), "pipe");
+    const child = cluster.kubectl.start(inArchiver(pod, command, ["--stdin"], container), "pipe");
     const status = waitForExit(child);
     // The exit status reports why kubectl did not read its input.
     input?.pipe(child.stdin!.on("error", () => {}));
@@ -98,7 +127,7 @@ export async function* query<Q extends Query>(
     }
     const code = await status;
     if (code !== 0 || !isComplete) {
-        const message = printable(extractError(failure)) || "the connection to the archiver ended early";
+        const message = printable(extractError(failure)) || `the connection to pod ${pod} ended early`;
         throw code === EXIT_NOT_RESTORABLE ? new Refusal(`${message}.`) : new Error(message);
     }
 }
@@ -107,11 +136,11 @@ export const all = <T>(results: AsyncIterable<T>): Promise<T[]> => Readable.from
 
 export const listWindows = (view: Objects): Promise<ListedWindow[]> => all(query(view, "windows", []));
 
-export const recordedClusterId = ({ state }: View): string =>
+export const recordedClusterId = ({ state }: Pick<View, "state">): string =>
     /^[0-9a-f]+$/.test(state?.formed ?? "") ? state!.formed! : "none";
 
 /** The IDs that the cluster had before its recoveries from a member's data, newest first. */
-export const previousClusterIds = ({ state }: View): string[] =>
+export const previousClusterIds = ({ state }: Pick<View, "state">): string[] =>
     state?.["previous-cluster-ids"]?.match(/[0-9a-f]+/g) ?? [];
 
 /** Converts a duration before now into a selector that the archiver resolves on its own clock. */
@@ -120,16 +149,19 @@ export function relativeSelector(text: string): string | undefined {
     return ago > 0 ? `-${ago}` : /^now$/i.test(text) ? "latest" : undefined;
 }
 
-/** Resolves a time before now, or a value of `recoverSnapshot` with or without `archive:`, to a point in the archive. */
+/** Resolves a source to a backup or a point of the archive. Without `backup:`, it means `archive:`. */
 export async function resolvePoint(view: View, target: string): Promise<ListedPoint> {
-    const text = target.trim().replace(/^archive:/, "");
+    const kind = target.trim().startsWith("backup:") ? "backup" : "archive";
+    const text = target.trim().replace(/^(backup|archive):\s*/, "");
     const selector = pointSelector(text) ?? relativeSelector(text);
     if (selector === undefined) {
         throw new UsageError(
-            `${text} is neither latest, nor a revision, nor a time with its zone such as 2026-11-27T03:00:00Z, nor a duration such as 10m, nor the name of a point. For the possible ones, run: ${view.cluster.command("backup list")}`,
+            `${text} is neither latest, nor a revision, nor a time with its zone such as 2026-11-27T03:00:00Z, nor a duration such as 10m, nor the name of a backup or a point. For the possible ones, run: ${view.cluster.command("backup list")}`,
         );
     }
-    const [point] = await all(query(view, "resolve", [selector, recordedClusterId(view), ...previousClusterIds(view)]));
+    const [point] = await all(
+        query(view, "resolve", [`${kind}:${selector}`, recordedClusterId(view), ...previousClusterIds(view)]),
+    );
     return point!;
 }
 

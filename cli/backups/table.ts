@@ -1,6 +1,5 @@
 /** The table of `backup list`. Anyone who can write to the store chooses its values, so none reaches the terminal unchecked. */
-import { parsePointName } from "../../archiver/contract";
-import type { ListedBackup } from "../../components/etcd-cluster/for-cli";
+import { isSafetyBackup, parsePointName, type ListedBackup } from "../../archiver/contract";
 import { formatSize, table } from "../terminal/output";
 
 const UNKNOWN = "unknown";
@@ -31,8 +30,8 @@ const backupRow = ({ name, manifest: { size, etcdVersion } = {} }: ListedBackup)
 ];
 
 /** Points out a safety backup. It is the newest of its cluster ID, so a user might choose it by mistake. */
-const describeSafetyBackup = ({ name, manifest: { reason } = {} }: ListedBackup): string =>
-    typeof reason === "string" && reason.startsWith("before a rollback")
+const describeSafetyBackup = ({ name, manifest }: ListedBackup): string =>
+    isSafetyBackup(manifest)
         ? `${formatTime(name)} is a safety backup: it has the data from just before a rollback.\n`
         : "";
 

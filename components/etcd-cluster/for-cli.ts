@@ -1,5 +1,4 @@
 /** All that the command `etcd-cluster` uses of the component. Nothing here loads the Pulumi SDK, which takes seconds. */
-export * from "./contract/backup-listing";
 export type * from "./contract/backup-results";
 export type * from "./contract/cluster-state";
 export * from "./contract/entry-points";

@@ -1,7 +1,7 @@
-// backup/check.sh and backup/list.sh, with a fake store.
+// backup/check.sh, with a fake store.
 import assert from "node:assert/strict";
 
-import { DIRECTORY, rclone, SAVED, STEM, stemOf, step } from "../support/shell/backup-step";
+import { rclone, SAVED, step } from "../support/shell/backup-step";
 
 describe("the check of the store", () => {
     function check(faults = "", env: Record<string, string> = {}) {
@@ -80,58 +80,5 @@ describe("the check of the store", () => {
         const limits = (script: string) =>
             step(script).run('store_open; echo "$RCLONE_RETRIES $RCLONE_CONTIMEOUT $STORE_SECONDS"').out;
         assert.deepEqual([limits("backup/check"), limits("backup/copy")], [["2 10s 60"], ["3 60s 1200"]]);
-    });
-});
-
-describe("the list of backups", () => {
-    const OWN = `backup set/a1/${STEM} {"revision":27}`;
-    const FOREIGN = `backup other/b2/${stemOf(20)} {"revision":20}`;
-    function list(faults = "") {
-        const shell = step("backup/list")
-            .has(`data/${DIRECTORY}/${STEM}.db.gz.enc`)
-            .has(`data/${DIRECTORY}/${STEM}.json`, '{"revision":\n27}')
-            .has(`data/${DIRECTORY}/${stemOf(28)}.db`)
-            .has(`data/store:bucket/other/b2/${stemOf(20)}.db`)
-            .has(`data/store:bucket/other/b2/${stemOf(20)}.json`, '{"revision":20}');
-        const { status, out } = shell.run(`${rclone(faults)}\nmain`);
-        return [status, ...out, shell.file("verdict")].filter((each) => each !== undefined);
-    }
-
-    it("has one line for each verified backup of any cluster", () => {
-        assert.deepEqual(list(), [0, FOREIGN, OWN]);
-    });
-
-    it("has this cluster's backups if other directories are unreadable", () => {
-        assert.deepEqual(list("lsf*store:bucket/) denied ;;"), [0, OWN]);
-    });
-
-    it("omits a backup that was deleted after the listing", () => {
-        assert.deepEqual(list(`'copy '*) works "$@"; rm -r "$WORK_DIR/manifests/set" ;;`), [0, FOREIGN]);
-    });
-
-    it("names a backup whose manifest is unreadable, beside the others", () => {
-        const faults = `'copy '*) works "$@"; rm -r "$WORK_DIR/manifests/set"; denied ;;`;
-        assert.deepEqual(list(faults), [0, FOREIGN, `backup set/a1/${STEM} `]);
-    });
-
-    it("omits the older bases of each cluster ID only on request", () => {
-        const base = (id: string, day: number) => `set/${id}/${stemOf(day).replace("0b2c", "0000")}`;
-        const all = [base("b2", 20), base("a1", 21), base("a1", 22), `set/a1/${stemOf(23)}`, `set/a1/${stemOf(24)}`];
-        const listed = (BASES: string) => {
-            const shell = step("backup/list").with({ BASES });
-            all.forEach((path) => shell.has(`data/store:bucket/${path}.db`).has(`data/store:bucket/${path}.json`));
-            return shell.run(`${rclone()}\nmain`).out.map((line) => line.split(" ")[1]);
-        };
-        assert.deepEqual(listed(""), all);
-        assert.deepEqual(listed("newest").sort(), all.filter((path) => path !== all[1]).sort());
-    });
-
-    it("is empty for an empty store", () => {
-        assert.deepEqual(list("lsf*) ;; 'copy '*) denied ;;"), [0]);
-    });
-
-    it("fails if the store or the manifests cannot be read", () => {
-        assert.deepEqual(list("lsf*) denied ;;"), [1, "store: cannot read store:bucket: denied"]);
-        assert.deepEqual(list("'copy '*) denied ;;"), [1, "store: cannot read the manifests in store:bucket: denied"]);
     });
 });

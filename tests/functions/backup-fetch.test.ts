@@ -1,102 +1,71 @@
-// backup/fetch.sh: downloading a backup for a restore, and the facts that it passes to place.sh.
+// backup/fetch.sh: downloading and unpacking one snapshot.
 import assert from "node:assert/strict";
+import * as fs from "fs";
+import * as path from "path";
+import { gzipSync } from "zlib";
 
-import { clock, CONTENT, DIRECTORY, rclone, SAVED, STEM, stemOf, step } from "../support/shell/backup-step";
+import { CONTENT, DIRECTORY, fingerprintOf, KEY, rclone, sealed, STEM, step } from "../support/shell/backup-step";
 import type { Shell } from "../support/shell/functions";
 
-const CHOSEN = `set/a1/${STEM}`;
-const [FILE, MANIFEST] = [`data/${DIRECTORY}/${STEM}.db`, `data/${DIRECTORY}/${STEM}.json`];
+const FILE = `set/a1/${STEM}.db`;
 
-const fetching = (clusterId = "a1") =>
-    step("backup/fetch", { life: clusterId })
-        .with({ BACKUP_SELECTOR: "latest" })
-        .has(FILE, CONTENT)
-        .has(MANIFEST, JSON.stringify({ sha256: SAVED.sha256, size: 11, revision: 27, keys: 5 }));
-const results = (shell: Shell) =>
-    shell
-        .file("work/facts")!
-        .split("\n")
-        .filter((line) => !/^(life|begun|doing) /.test(line));
+const fetching = (extension = "", key = "", content = CONTENT) =>
+    step("backup/fetch")
+        .with({ BACKUP_FILE: FILE + extension, KEY_FINGERPRINT: key })
+        .has(`data/${DIRECTORY}/${STEM}.db${extension}`, content);
 
-/** Runs the script, asserts that it fails, and returns the facts that it recorded, apart from the backup's description. */
-function failure(shell: Shell, faults = ""): string {
-    const { status, said } = shell.run(`${clock(1)}${rclone(faults)}\nmain`);
-    assert.equal(status, 1, said);
-    return results(shell)
-        .filter((line) => !line.startsWith("backup "))
-        .join("\n");
+/** The snapshot, or the failure that the archiver's program sees. */
+function fetched(shell: Shell, faults = ""): string | undefined {
+    const { status } = shell.run(`${rclone(faults)}\nmain`);
+    return shell.file(status === 0 ? "work/snapshot.db" : "verdict");
 }
 
-describe("fetching a backup", () => {
-    it("waits for the cluster ID from place.sh, and hands over the file", () => {
-        const shell = fetching("");
-        const { status, out, said } = shell.run(`${clock(1, "facts_set life a1")}${rclone()}\nmain`);
-        assert.deepEqual([status, out], [0, ["sleep"]], said);
-        assert.equal(shell.file("work/snapshot.db"), CONTENT);
-        assert.deepEqual(results(shell), [
-            `backup ${CHOSEN}, revision 27, 5 keys`,
-            "revision 27",
-            "downloaded yes",
-            "fetched yes",
-        ]);
+describe("fetching a snapshot", () => {
+    const OTHER = KEY.toUpperCase();
+    const encrypted = (keys?: Record<string, string>) => {
+        const shell = fetching(".enc", fingerprintOf(KEY), sealed(KEY, CONTENT));
+        Object.entries(keys ?? {}).forEach(([name, key]) => shell.has(`secrets/backup-key/${name}`, key));
+        return keys ? shell.with({ ENCRYPTED_WITH: "keys" }) : shell;
+    };
+    const NEEDS = `key: the backup is encrypted with the key of fingerprint ${fingerprintOf(KEY)}`;
+
+    it("fails when it cannot be downloaded", () => {
+        assert.equal(fetched(fetching(), "*/snapshot.db) denied ;;"), `store: cannot download ${FILE}: denied`);
     });
 
-    it("succeeds without a search when no restore is needed", () => {
-        const shell = step("backup/fetch", { ended: "yes" }).with({ BACKUP_SELECTOR: "latest" });
-        const { status, said } = shell.run(`${clock(1)}${rclone()}\nmain`);
-        assert.deepEqual([status, shell.file("work/facts")], [0, "ended yes\nbegun yes"], said);
+    it("decrypts with the current or a previous key, whichever the manifest names", () => {
+        assert.equal(fetched(encrypted({ key: KEY, old: OTHER })), CONTENT);
+        assert.equal(fetched(encrypted({ key: OTHER, old: KEY })), CONTENT);
     });
 
-    it("works when only the directory with the cluster's name can be listed", () => {
-        const shell = fetching();
-        const { status, said } = shell.run(`${clock(1)}${rclone("lsf*store:bucket/) denied ;;")}\nmain`);
-        assert.deepEqual([status, results(shell).at(-1)], [0, "fetched yes"], said);
+    it("names the missing key and the keys in the Secret", () => {
+        assert.equal(
+            fetched(encrypted({ key: OTHER, old: "x" })),
+            `${NEEDS}, but Secret keys has key (${fingerprintOf(OTHER)}), old (${fingerprintOf("x")}). Add that key to the Secret under any name`,
+        );
+        assert.equal(
+            fetched(encrypted({})),
+            `${NEEDS}, but Secret keys has no entries. Add that key to the Secret under any name`,
+        );
     });
 
-    it("does not choose from an incomplete listing", () => {
-        assert.equal(failure(fetching(), 'lsf*) works "$@"; denied ;;'), "failed store: cannot read the store: denied");
-    });
-
-    it("does not choose between clusters of the same name when the cluster ID is unknown", () => {
-        const other = `data/store:bucket/set/b2/${stemOf(20)}`;
+    it("names the setting if no key is configured", () => {
         assert.match(
-            failure(fetching("none").has(`${other}.db`).has(`${other}.json`)),
-            /^failed choice: the store has backups of several clusters named set\. Choose one/,
+            fetched(encrypted())!,
+            new RegExp(`^${NEEDS}\\. Put that key into a Secret and set backup.encryptionKeySecret`),
         );
     });
 
-    it("fails when the manifest cannot be read", () => {
-        assert.equal(
-            failure(fetching(), "*/manifest.json) denied ;;"),
-            `failed store: cannot read the manifest of ${CHOSEN}: denied`,
-        );
-    });
-
-    it("rejects a manifest without a hash", () => {
-        assert.equal(
-            failure(fetching().has(MANIFEST, '{"sha256":"12ab"}')),
-            `failed manifest: the manifest of ${CHOSEN} is invalid: it has no SHA-256. Choose another backup`,
-        );
-    });
-
-    it("fails when the snapshot cannot be downloaded", () => {
-        assert.equal(
-            failure(fetching(), "*/snapshot.db) denied ;;"),
-            `failed store: cannot download ${CHOSEN}.db: denied`,
-        );
-    });
-
-    it("rejects a snapshot that does not match its manifest", () => {
-        assert.equal(
-            failure(fetching().has(FILE, "other")),
-            `revision 27\ndownloaded yes\nfailed read-back: ${CHOSEN}.db does not match the SHA-256 in its manifest (6 bytes downloaded, 11 expected). Choose another backup`,
-        );
-    });
-
-    it("downloads nothing for a rollback that cannot fit", () => {
-        const withRoom = (room: number) =>
-            fetching(`a1\nroom ${room}`).has(MANIFEST, JSON.stringify({ sha256: SAVED.sha256, size: 2048 }));
-        assert.match(failure(withRoom(1)), /^room 1\nfailed rollback: the member's volume lacks 1 MB/);
-        assert.equal(withRoom(2).run(`${rclone()}\nmain`).status, 0);
+    it("follows the file's extension, not the current settings", () => {
+        assert.equal(fetched(fetching().with({ ENCRYPTED_WITH: "keys", COMPRESSION: "gzip" })), CONTENT);
+        for (const [extension, header, key] of [
+            [".gz", "", ""],
+            [".gz.enc", sealed(KEY, ""), fingerprintOf(KEY)],
+        ] as const) {
+            const shell = fetching(extension, key).has("secrets/backup-key/key", KEY);
+            const file = path.join(shell.folder, "data", DIRECTORY, `${STEM}.db${extension}`);
+            fs.writeFileSync(file, Buffer.concat([Buffer.from(header), gzipSync(`${CONTENT}\n`)]));
+            assert.equal(fetched(shell.with({ ENCRYPTED_WITH: "keys" })), CONTENT);
+        }
     });
 });

@@ -1,43 +1,8 @@
-// How a restore finds a backup and copies it to a member's volume, with stubbed responses.
+// How a restore copies a backup to a member's volume, with stubbed responses.
 import assert from "node:assert/strict";
 import * as path from "path";
 
 import { Shell } from "../support/shell/functions";
-
-const UID = "0b2c0000-0000-4000-8000-000000000000";
-const backup = (cluster: string, time: string, revision: number) => `${cluster}/${time}-${revision}-${UID}`;
-const both = (stem: string) => [`${stem}.db`, `${stem}.json`];
-
-describe("searching the store", () => {
-    it("starts with this cluster's name, because other directories may be unreadable", () => {
-        const own = backup("set/a1", "20261127T030000Z", 1);
-        const lists = both(own).join(" ");
-        const found = (code: string) => {
-            const shell = new Shell(["backup/fetch"]);
-            const env = {
-                BACKUP_SELECTOR: "latest",
-                DESTINATION: "/backup",
-                POD_UID: "uid",
-                TERMINATION_LOG: "/dev/null",
-            };
-            const { out } = shell.with({ ...env, WORK_DIR: shell.folder }).run(
-                `facts_set() { :; }; facts_get() { echo a1; }; step_fail() { echo "$1: $2"; exit 1; }
-                store_list_by_name() { return 1; }; store_list_all() { STORE_ERROR=denied; return 1; }
-                ${code}
-                find_backup; echo "$CHOSEN"`,
-            );
-            return out.join();
-        };
-        assert.equal(found(`store_list_by_name() { printf '%s\\n' ${lists}; }`), own);
-        assert.equal(found(`store_list_all() { printf '%s\\n' ${lists}; }`), own);
-        const high = backup("set/a1", "20261127T030000Z", 1e14);
-        const noting = (stem: string) =>
-            `facts_set() { [ $1 = doing ] || echo "$*"; }; store_list_all() { printf '%s\\n' ${both(stem).join(" ")}; }`;
-        assert.deepEqual([found(noting(own)), found(noting(high))], [own, `high-revisions yes,${high}`]);
-        assert.equal(found(""), "store: cannot read the store: denied");
-        assert.equal(found("store_list_by_name() { :; }"), "choice: there is no verified backup of set (/backup)");
-    });
-});
 
 const REQUEST = "1 nonce backup-nonce.db";
 

@@ -21,7 +21,7 @@ const ERRORS: [string, boolean][] = [
 ];
 
 function errorOfScripts(error: string): string {
-    const { out } = step("backup/list").has("data/error", `2026/12/19 02:00:00 ${error}`).run(`
+    const { out } = step("backup/check").has("data/error", `2026/12/19 02:00:00 ${error}`).run(`
         step_run_bounded() { cat "$DATA_ROOT/error" >&2; return 1; }
         store_rclone 5 lsf || echo "$STORE_ERROR"`);
     return out.join();

@@ -177,6 +177,7 @@ export interface Replayed {
     snapshot?: string;
     /** The description of the point, or the failure. */
     text: string;
+    facts: Record<string, string>;
 }
 
 /** A cluster and a store. */
@@ -251,13 +252,22 @@ export class Site {
 
     /** Runs a restore pod up to its snapshot file. `facts` are those that place.sh would record. */
     async replay(selector: string | number, facts = "life none\n", env?: NodeJS.ProcessEnv): Promise<Replayed> {
-        const pod = new Pod(this, { BACKUP_SELECTOR: String(selector), SECRETS_DIR: "/nowhere", ...env });
+        const source = /^(backup|archive):/.test(String(selector)) ? String(selector) : `archive:${selector}`;
+        // Programs of earlier formats read BACKUP_SELECTOR.
+        const pod = new Pod(this, {
+            SOURCE: source,
+            BACKUP_SELECTOR: String(selector),
+            SECRETS_DIR: "/nowhere",
+            ...env,
+        });
         this.pods.push(pod);
         fs.writeFileSync(`${pod.work}/facts`, facts);
         const [status] = await once(pod.start("restore").program, "exit");
         pod.kill();
-        const text = /^(?:backup|failed) (.*)/m.exec(fs.readFileSync(`${pod.work}/facts`, "utf8"))?.[1] ?? pod.log;
-        return { text, snapshot: status === 0 ? `${pod.work}/snapshot.db` : undefined };
+        const lines = fs.readFileSync(`${pod.work}/facts`, "utf8").matchAll(/^(\S+) (.*)/gm);
+        const recorded = Object.fromEntries(Array.from(lines, ([, key, value]) => [key!, value!]));
+        const text = recorded.failed ?? recorded.backup ?? pod.log;
+        return { text, facts: recorded, snapshot: status === 0 ? `${pod.work}/snapshot.db` : undefined };
     }
 
     /** Replays, starts a plain etcd from the result, and inspects that. */
@@ -278,7 +288,9 @@ export class Site {
         const { snapshot, text } = await this.replay(selector, facts);
         assert.equal(snapshot, undefined, text);
         assert.match(text, reason);
-        return [...text.matchAll(/archive:(\d{8}T\S+) \(/g)].map(([, name]) => name!);
+        return [
+            ...text.replace(/^.* cannot be restored: /, "").matchAll(/(?:archive|backup):(\d{8}T[\w-]+)(?: \(|, rev)/g),
+        ].map(([, name]) => name!);
     }
 }
 

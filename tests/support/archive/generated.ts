@@ -18,9 +18,9 @@ export class GeneratedHistory {
         store(loginsPath(this.history, time, 1), '{"authRevision":1,"entries":{}}');
     }
 
-    base(time: number, snapshot = "x"): void {
+    base(time: number, snapshot = "x", manifest: object = {}): void {
         const stem = `${this.history.clusterId}/${formatPointName({ revision: this.revision, time }, this.history.id)}`;
-        this.store(`${stem}.json`, JSON.stringify({ revision: this.revision, storedSize: 1 }));
+        this.store(`${stem}.json`, JSON.stringify({ revision: this.revision, storedSize: 1, ...manifest }));
         this.store(`${stem}.db`, snapshot);
     }
 

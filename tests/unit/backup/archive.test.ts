@@ -6,7 +6,6 @@ import { findWindows } from "../../../archiver/catalogue/windows";
 import { estimateGrowth } from "../../../archiver/contract";
 import { Bases } from "../../../archiver/record/bases";
 import { basesToKeep } from "../../../archiver/record/retention";
-import { resolve, warningFor } from "../../../archiver/replay/target";
 import { relativeSelector } from "../../../cli/backups/archiver";
 import { shown } from "../../../cli/backups/key-text";
 import { archiveFinding } from "../../../cli/diagnosis/backups";
@@ -153,53 +152,6 @@ describe("continuous backups", () => {
                 [45, 50, 25_000],
             ],
         );
-    });
-
-    it("do not pass off an older history as the latest, and warn about one that failed its verification", async () => {
-        const history = (clusterId: string, revision: number, more: object): any => ({
-            ...{
-                id: `${revision}`,
-                clusterId,
-                revision,
-                time: revision * HOUR,
-                reason: "first",
-                bases: [],
-                segments: [],
-                logins: [],
-            },
-            ...more,
-        });
-        const old = history("a", 1, {
-            bases: [{ revision: 1, time: HOUR }],
-            segments: [{ first: 2, last: 3, time: 2 * HOUR }],
-        });
-        const latest = (histories: any[], backups: any[] = []) => resolve({ histories, backups }, "latest", "none");
-        const point = await latest([old]);
-        assert.equal(point.revision, 3);
-        await assert.rejects(latest([old, history("a", 9, {})]), /the latest writes cannot be restored/);
-        await assert.rejects(latest([old], [{ clusterId: "b" }]), /another cluster ID/);
-        await assert.rejects(
-            latest([old], [{ clusterId: "a", revision: 9, time: DAY }]),
-            /ends before the newest backup/,
-        );
-        const at = (selector: string, clusterId: string) =>
-            resolve({ histories: [old], backups: [] }, selector, clusterId);
-        await assert.rejects(
-            at("4", "a"),
-            /outside the windows that can be restored: it is after the last time or revision/,
-        );
-        await assert.rejects(at("0", "a"), /outside the windows that can be restored: it is before the oldest base\./);
-        await assert.rejects(at("1", "b"), /archive:1 belongs to another cluster ID, so it needs a point's name/);
-        // Cluster b is a recovery of cluster a. Its own backup shows that the archive lacks the latest writes.
-        const recovered = (selector: string, backups: any[]) =>
-            resolve({ histories: [old], backups }, selector, "b", "a");
-        assert.equal((await recovered("latest", [])).revision, 3);
-        assert.equal((await recovered("1", [{ clusterId: "b" }])).revision, 1);
-        await assert.rejects(recovered("latest", [{ clusterId: "b" }]), /another cluster ID/);
-        const warning = (reason: string) =>
-            warningFor({ ...point, history: { ...old, successor: history("a", 9, { reason }) } });
-        assert.match(warning("mismatch")!, /failed its verification/);
-        assert.equal(warning("compacted"), undefined);
     });
 
     it("keep a base from before the window at every moment, all of the last day, and one for each older hour", () => {

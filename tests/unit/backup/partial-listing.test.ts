@@ -1,59 +1,27 @@
 // A question lists only a part of the archive. It must get the answer that a listing of everything would give.
 import assert from "node:assert/strict";
-import * as fs from "fs";
-import type { Server } from "net";
-import * as os from "os";
-import * as path from "path";
 
 import fc from "fast-check";
 
 import { groupHistories, type Contents } from "../../../archiver/catalogue/histories";
 import { groupBackups } from "../../../archiver/catalogue/names";
 import { findWindows } from "../../../archiver/catalogue/windows";
+import { findInListing } from "../../../archiver/choice/choose";
 import { listAround, listOutline, type Archive } from "../../../archiver/contents/archive";
 import { fetchAllUsable } from "../../../archiver/contents/usable";
 import { candidateBases } from "../../../archiver/replay/point";
-import { resolve, parseTarget } from "../../../archiver/replay/target";
-import { OPERATIONS, type Listing } from "../../../archiver/store/operations";
-import { serveStore } from "../../../archiver/store/server";
+import { parseTarget } from "../../../archiver/replay/target";
 import { GeneratedHistory } from "../../support/archive/generated";
+import { useMemoryStore } from "../../support/archive/memory-store";
 
 const MINUTE = 60_000;
 const HOUR = 3_600_000;
 const START = Date.parse("2026-01-01T00:00:00Z");
 
-const files = new Map<string, Buffer>();
-const store = (name: string, content: string | Buffer) => void files.set(name, Buffer.from(content));
-let listedSegments = 0;
-
-const IN_MEMORY = {
-    async *list({ directory, depth = 1, only }: Listing) {
-        const found = new Map<string, number>();
-        const root = directory && `${directory}/`;
-        for (const [name, { length }] of [...files].filter(([each]) => each.startsWith(root))) {
-            const parts = name.slice(root.length).split("/");
-            if (only ? only.includes(parts[0]!) : parts.length <= depth) {
-                found.set(name, length);
-            } else if (!only) {
-                found.set(`${root}${parts.slice(0, depth).join("/")}/`, -1);
-            }
-        }
-        listedSegments += [...found.keys()].filter((name) => name.endsWith(".gz")).length;
-        yield Array.from(found, ([name, size]) => ({ path: name, size }));
-    },
-    async *get({ paths }: { paths: string[] }) {
-        yield* paths.map((name) => files.get(name));
-    },
-};
-
-async function everything(): Promise<Archive> {
-    const all = Array.from(files, ([name, { length }]) => ({ path: name, size: length }));
-    return { histories: await fetchAllUsable(groupHistories(all)), backups: groupBackups(all) };
-}
-
 const answer = (archive: Archive, selector: string, clusterId: string) =>
-    resolve({ ...archive, flaws: [] }, selector, clusterId).then(
-        (point) => `${point.name} at ${point.time} from ${candidateBases(point)[0]!.name}`,
+    findInListing({ ...archive, flaws: [] }, `archive:${selector}`, [clusterId]).then(
+        (point) =>
+            `${point.name} at ${point.time} from ${"history" in point ? candidateBases(point)[0]!.name : "a backup"}`,
         (error: Error) => error.message,
     );
 
@@ -74,23 +42,14 @@ const event = fc.tuple(
 );
 
 describe("a partial listing of the archive", () => {
-    const original = { ...OPERATIONS };
-    let server: Server;
+    const memory = useMemoryStore();
+    const { files } = memory;
+    const store = (name: string, content: string | Buffer) => void files.set(name, Buffer.from(content));
 
-    before(() => {
-        process.env.WORK_DIR = fs.mkdtempSync(path.join(os.tmpdir(), "listing-"));
-        Object.assign(OPERATIONS, IN_MEMORY);
-        server = serveStore();
-    });
-
-    beforeEach(() => files.clear());
-
-    after(() => {
-        server.close();
-        Object.assign(OPERATIONS, original);
-        fs.rmSync(process.env.WORK_DIR!, { recursive: true, maxRetries: 3 });
-        delete process.env.WORK_DIR;
-    });
+    async function everything(): Promise<Archive> {
+        const all = Array.from(files, ([name, { length }]) => ({ path: name, size: length }));
+        return { histories: await fetchAllUsable(groupHistories(all)), backups: groupBackups(all) };
+    }
 
     it("gives the same points, refusals and windows as a whole one", async () => {
         const answers: string[] = [];
@@ -134,7 +93,7 @@ describe("a partial listing of the archive", () => {
             assert.deepEqual(windows(await listOutline()), windows(whole.histories));
             assert.deepEqual(windows(await listOutline(0)), windows(whole.histories));
         }
-        for (const kind of [/ from /, /in a gap/, /another cluster ID/, /before the oldest/]) {
+        for (const kind of [/ from /, /in a gap/, /Under another cluster ID/, /before the oldest/]) {
             assert.ok(
                 answers.some((each) => kind.test(each)),
                 String(kind),
@@ -149,9 +108,9 @@ describe("a partial listing of the archive", () => {
             await history.segment(START + hour * HOUR + MINUTE, false);
         }
         const count = async (question: () => Promise<unknown>) => (
-            (listedSegments = 0),
+            (memory.listedSegments = 0),
             await question(),
-            listedSegments
+            memory.listedSegments
         );
         for (const selector of ["latest", "500", new Date(START + 300 * HOUR).toISOString()]) {
             assert.ok((await count(() => listAround(parseTarget(selector)))) <= 5, selector);

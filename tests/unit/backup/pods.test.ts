@@ -171,7 +171,7 @@ describe("the volumes of backup pods", () => {
             "safety-template": backup,
             "restore-template": { fetch: store, "prepare-backup": etcd },
             "backup-check": { "check-store": store },
-            "backup-list": { "list-backups": store },
+            "backup-list": { courier: store },
             restore: { fetch: store, "prepare-backup": etcd },
             "backup-gate": {},
             "backup-metrics": {},

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 
 import type { KubernetesObject, V1Pod } from "@kubernetes/client-node";
 
-import { readListing } from "../../../cli/backups/listing";
+import { startReader } from "../../../cli/backups/reader";
 import { Client } from "../../../cli/features/check/client";
 import { createNamespace } from "../../../cli/features/check/namespace";
 import { Cluster } from "../../../cli/cluster/cluster";
@@ -35,8 +35,10 @@ describe("an object that the command creates", () => {
             if (input) {
                 created.push(JSON.parse(input));
             }
-            const finished = { items: [{ metadata: { name: "pod" }, status: { phase: "Succeeded" } }] };
-            return { status: 0, stdout: input ?? JSON.stringify(args[1] === "job" ? list : finished), stderr: "" };
+            const running = {
+                items: [{ metadata: { name: "pod" }, status: { containerStatuses: [{ state: { running: {} } }] } }],
+            };
+            return { status: 0, stdout: input ?? JSON.stringify(args[1] === "job" ? list : running), stderr: "" };
         };
         const cluster = new Cluster("db", "infra", { run } as Kubectl);
         reading = view([member(0)], {
@@ -52,7 +54,7 @@ describe("an object that the command creates", () => {
         const request = { request: "0 nonce", backup: "latest", confirmation: "confirmed" } as Request;
         await createRequest(reading, request);
         await startRestoreJob(reading, request);
-        await readListing(reading.cluster, { BASES: "all" });
+        await (await startReader(reading.cluster)).stop();
         await createNamespace(reading.cluster, SETTINGS);
         assert.deepEqual(
             created.map(({ kind, metadata }) => [kind, metadata!.labels!["example.org/owner"], metadata!.annotations]),

@@ -1,12 +1,10 @@
 // What the commands say about overdue backups, about a restore that cannot fit, and after a rollback.
 import assert from "node:assert/strict";
 
-import { backupTable } from "../../../cli/backups/table";
 import { diagnose } from "../../../cli/diagnosis/diagnose";
 import { readOpenItems } from "../../../cli/features/doctor/checklist";
 import { planRestore } from "../../../cli/features/restore/plan";
 import { describe as describeStatus, buildStatus } from "../../../cli/features/status/status";
-import { parseListing } from "../../../components/etcd-cluster/for-cli";
 import { cluster, member, SUPPORTED, view } from "../../support/unit/cli-view";
 
 const at = (time: string) => new Date(`2027-01-01T${time}Z`);
@@ -107,14 +105,5 @@ describe("after a rollback", () => {
         const items = (formed: string) => checklist(view([member(0)], { objects: [results], state: { formed } }));
         assert.match(await items("c2"), /before a recovery or restore.*etcd-cluster backup now/);
         assert.doesNotMatch(await items("c1"), /backup now/);
-    });
-
-    it("the list of backups points out the safety backup", () => {
-        const line = (hour: number, reason: string) =>
-            `backup db/c1/20270101T0${hour}0000Z-21-2e9dc68d-c4cc-4d22-ab07-c0cbb2188b46 ${JSON.stringify({ reason })}`;
-        const text = backupTable(
-            parseListing(`${line(1, "scheduled")}\n${line(2, "before a rollback to b@c1")}`).backups,
-        );
-        assert.deepEqual(text.match(/\S+ is a safety backup/g), ["2027-01-01T02:00:00Z is a safety backup"]);
     });
 });

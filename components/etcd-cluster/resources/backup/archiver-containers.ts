@@ -1,5 +1,6 @@
 /** The containers that the archiver and a restore from the archive share. Both run archiver/, and only the courier has the store's credentials. */
 import type * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
 
 import { ARCHIVER_SCRIPT } from "../../../../archiver/contract";
 import { initContainers, scriptCommand } from "../pods/pod";
@@ -19,15 +20,19 @@ const copying = (options: RestoringOptions, name: string, image: Container["imag
     command: ["/toolbox/sh", "-ec", `PATH=/toolbox:$PATH; ${commands}`],
 });
 
+/** The image of etcd 3.4 has no etcdutl, which only a replay needs. */
 const copyTools = (tools: string): string =>
-    `for tool in ${tools}; do [ -e /toolbox/$tool ] || cp "\`which $tool\`" /toolbox/; done`;
+    `for tool in \`which ${tools}\`; do [ -e "/toolbox/\`basename $tool\`" ] || cp $tool /toolbox/; done`;
 
 /** Copies the CAs that rclone's own image trusts, from their paths in Alpine, Debian, Red Hat and SUSE. */
 const COPY_CAS = `mkdir -p ${CA_DIRECTORY}; cat /etc/ssl/certs/*.crt /etc/ssl/certs/*.pem /etc/pki/tls/certs/*.crt /etc/ssl/*.pem >${CA_DIRECTORY}/all.crt 2>/dev/null || true`;
 
+export const storeTools = (options: RestoringOptions): Container =>
+    copying(options, "store-tools", options.images.rclone, `${copyTools("rclone")}; ${COPY_CAS}`);
+
 export const programTools = (options: RestoringOptions): Container[] => [
     copying(options, "etcd-tools", options.images.etcd, copyTools("etcd etcdctl etcdutl")),
-    copying(options, "store-tools", options.images.rclone, `${copyTools("rclone")}; ${COPY_CAS}`),
+    storeTools(options),
 ];
 
 export const courier = (options: RestoringOptions, env: Variables): Container =>
@@ -42,7 +47,14 @@ export const courier = (options: RestoringOptions, env: Variables): Container =>
 
 /** The archiver's program runs temporary etcds, so its container has as much memory as a member. */
 export const programContainer = (options: RestoringOptions, name: string, command: string, env: Variables): Container =>
-    running(options, command, etcdImageContainer(options, ARCHIVER_SCRIPT, name, env));
+    running(
+        options,
+        command,
+        etcdImageContainer(options, ARCHIVER_SCRIPT, name, [
+            ...env,
+            { name: "STACK", value: `${pulumi.getProject()}/${pulumi.getStack()}` },
+        ]),
+    );
 
 function running(options: RestoringOptions, command: string, container: Container): Container {
     return {

@@ -1,6 +1,6 @@
 /** The Deployment that archives every write. It has the backup pods' labels and account, so the same policies and identity apply. */
 import * as k8s from "@pulumi/kubernetes";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 
 import { ARCHIVER_CONTAINER, archiverLabelsOf, METRICS_PORT, namesOf } from "../../names";
 import { isSet, type Options } from "../../settings/options";
@@ -33,7 +33,7 @@ const WITHOUT_IDENTITY = {
     "azure.workload.identity/skip-containers": ARCHIVER_CONTAINER,
 };
 
-/** The archiver does not wait for the members, because `etcd-cluster` reads the archive through its pod when they are lost. */
+/** The archiver does not wait for the members, so that it starts with their first write. */
 export function registerArchiver(
     { name, options, parent }: Context,
     token: pulumi.Input<string>,
@@ -73,7 +73,6 @@ function archiverPod(options: RestoringOptions, token: pulumi.Input<string>): k8
             WINDOW_SECONDS: seconds(backup.recoveryWindow!),
             VERIFY_SECONDS: seconds(backup.verifyInterval),
             RETENTION: backup.retention,
-            STACK: `${pulumi.getProject()}/${pulumi.getStack()}`,
         }),
     ]);
     const store = courier(options, [...env, { name: "BASE_RESULTS", value: namesOf(name).backup }]);

@@ -2,14 +2,25 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { LISTING_CONTAINER } from "../../contract/backup-listing";
+import { LISTING_CONTAINER } from "../../../../archiver/contract";
 import { namesOf } from "../../names";
 import type { Options } from "../../settings/options";
 import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
 import { awaitedJob, backgroundJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment } from "../pods/pod";
 import { scriptMounts } from "../pods/volumes";
-import { backupAccount, backupVolume, storeContainer, storePod, withBackup } from "./store-pod";
+import { PROGRAM_MOUNT, programVolume } from "./archiver-bundle";
+import { courier, programContainer, storeTools } from "./archiver-containers";
+import {
+    backupAccount,
+    backupVolume,
+    RESTORING_KEYS,
+    storeContainer,
+    storePod,
+    withBackup,
+    WORK,
+    workMebibytes,
+} from "./store-pod";
 
 /** Ends the wait for a pod that cannot start because its image, volume or ServiceAccount is missing. */
 const DEADLINE_SECONDS = 300;
@@ -38,18 +49,27 @@ export function storeCheckJob(options: Options, token: pulumi.Input<string>): k8
 }
 
 /**
- * The Job that lists the backups (scripts/backup/list.sh). It stays suspended, and `etcd-cluster` runs a copy of it. A
- * PodTemplate would do too, but the role `admin` may not create one. It does not depend on the members, so it exists in a
- * new stack whose restore has failed.
+ * The Job in which `etcd-cluster` reads the store without an archiver (archiver/commands/idle.ts). It stays suspended,
+ * and the command runs a copy of it. A PodTemplate would do too, but the role `admin` may not create one.
+ * It does not depend on the members, so it exists in a new stack whose restore has failed.
  */
 export function backupListJob(options: Options, token: pulumi.Input<string>): k8s.batch.v1.JobArgs {
-    const pod = withBackup(options, JOB_KEYS, (plain) =>
-        storePod(plain, "backup", {
+    const pod = withBackup(options, RESTORING_KEYS, (plain) => {
+        const env = scriptEnvironment(plain, token);
+        // It needs no login.
+        const reader = {
+            ...programContainer(plain, LISTING_CONTAINER, "idle", env),
+            volumeMounts: [...scriptMounts, WORK, PROGRAM_MOUNT],
+        };
+        const spec = {
             serviceAccountName: backupAccount(plain),
             automountServiceAccountToken: false,
-            containers: [storeContainer(plain, "backup/list.sh", LISTING_CONTAINER, scriptEnvironment(plain, token))],
-        }),
-    );
+            initContainers: [storeTools(plain)],
+            containers: [reader, courier(plain, env)],
+            volumes: [programVolume(plain)],
+        };
+        return storePod(plain, "backup", spec, workMebibytes(plain));
+    });
     return backgroundJob(options, "backup", namesOf(options.name).backupList, pod, "suspended");
 }
 

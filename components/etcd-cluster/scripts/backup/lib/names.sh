@@ -7,11 +7,7 @@ names_of_backups() {
     awk '/(^|\/)[0-9]{8}T[0-9]{6}Z-[0-9]+-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}[.](json|db([.]gz)?([.]enc)?)$/'
 }
 
-# names_with_bases all|none|newest: filters file names or paths. It keeps every ordinary backup, and of the archiver's bases all, none,
-# or the newest of each directory.
+# names_with_bases all|none: filters file names or paths. It keeps every ordinary backup, and of the archiver's bases all or none.
 names_with_bases() {
-    awk -v which="$1" '
-        which == "all" || !/Z-[0-9]+-00000000-/ { print; next }
-        which == "newest" { directory = $0; sub(/[^\/]*$/, "", directory); if ($0 > newest[directory]) newest[directory] = $0 }
-        END { for (directory in newest) print newest[directory] }'
+    awk -v which="$1" 'which == "all" || !/Z-[0-9]+-00000000-/'
 }

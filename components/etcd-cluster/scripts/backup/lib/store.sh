@@ -185,13 +185,7 @@ store_get_path() {
     fi
 }
 
-# store_list_all: prints the paths of the snapshots and manifests of every cluster.
-store_list_all() {
-    store_rclone 300 lsf --recursive --files-only --include '/*/*/*.{db*,json}' "${DESTINATION%/}/"
-}
-
-# store_list_by_name: prints the paths of the snapshots and manifests of the clusters with this cluster's name. Unlike store_list_all,
-# it works if other directories on a volume are unreadable.
+# store_list_by_name: prints the paths of the snapshots and manifests of the clusters with this cluster's name.
 store_list_by_name() {
     store_rclone 300 lsf --recursive --files-only --include '/*/*.{db*,json}' "${DESTINATION%/}/$SET_NAME" >"$WORK_DIR/ours" || return 1
     sed "s/^/$SET_NAME\//" "$WORK_DIR/ours"
