@@ -100,7 +100,7 @@ export const scripts: Tier = {
     open: ({ grep }) => inSandbox(scriptsEnvironment, 900, grep),
 };
 
-const ARCHIVE = [...SCRIPTS, otherEtcd("3.7")];
+const ARCHIVE = [...SCRIPTS, otherEtcd("3.4"), otherEtcd("3.7")];
 
 /** The archiver and the replay, with every etcd version that they support. */
 export const archive: Tier = {

@@ -15,7 +15,7 @@ import { waitFor } from "../shell/wait";
 
 export interface Options {
     count?: number;
-    /** One of `VERSIONS`. */
+    /** One of `VERSIONS`, or etcd 3.4 for an empty cluster. */
     version?: string;
     flags?: string[];
 }
@@ -61,7 +61,7 @@ export class Members {
         fs.mkdirSync(this.bin);
         execFileSync("busybox", ["--install", "-s", this.bin]);
         const { version = ETCD } = options;
-        for (const tool of ["etcd", "etcdctl", "etcdutl"]) {
+        for (const tool of ["etcd", "etcdctl", ...(version.startsWith("3.4.") ? [] : ["etcdutl"])]) {
             fs.symlinkSync(find(version === ETCD ? tool : `${tool}-${version}`)!, path.join(this.bin, tool));
         }
         fs.symlinkSync(find("rclone")!, path.join(this.bin, "rclone"));

@@ -11,10 +11,12 @@ root_token_flag() {
     echo "--auth-token=jwt,sign-method=HS256,priv-key=$SCRATCH_DIR/token-key"
 }
 
-# root_token: prints a JWT for root. busybox has no HMAC, but the key has 64 letters from a to p, so `tr` can do its two XORs.
+# root_token [AUTH_REVISION]: prints a JWT for root. busybox has no HMAC, but the key has 64 letters from a to p, so `tr` can do its
+# two XORs.
+# shellcheck disable=SC2120 # backup/lib/gateway.sh passes the argument
 root_token() {
     local claims
-    claims=$(printf '{"alg":"HS256","typ":"JWT"}' | root_base64url).$(printf '{"username":"root","revision":1e15}' | root_base64url)
+    claims=$(printf '{"alg":"HS256","typ":"JWT"}' | root_base64url).$(printf '{"username":"root","revision":%s}' "${1:-1e15}" | root_base64url)
     printf '%s.' "$claims"
     {
         tr 'a-p' '=>?89:;45670123,' <"$SCRATCH_DIR/token-key"
