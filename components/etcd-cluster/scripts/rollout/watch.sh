@@ -18,7 +18,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/job/classify.sh"
 . "$SCRIPTS_DIR/job/causes-file.sh"
 . "$SCRIPTS_DIR/job/terminal.sh"
-. "$SCRIPTS_DIR/rollout/logins.sh"
+. "$SCRIPTS_DIR/job/logins.sh"
 
 LONGEST=${LONGEST:-1200}                  # maximum run time in seconds: the pod cannot finish while this container runs
 ROLLOUT_DIR=$STATE_DIR
