@@ -2,13 +2,14 @@
  * All that `etcd-cluster` and the component may know of the archiver: its queries, and the names of backups and points. A query runs as
  * `archiver.sh QUERY ARGS...`, and prints each result as a line of JSON. Keys and values are in base64, and times in milliseconds.
  */
+import type { KeyChange } from "../etcd-client/key-changes";
 import type { Manifest } from "./catalogue/names";
 
 export { formatStamp, isSafetyBackup, parseBackupName, parsePointName } from "./catalogue/names";
 
 /**
  * The entry point in the archiver's container. With the argument `status`, it prints an `ArchiveStatus` without starting Node.js.
- * After `--attached`, a query that reads no input ends when standard input closes.
+ * After `--attached`, a query ends when standard input closes.
  */
 export const ARCHIVER_SCRIPT = "backup/archiver.sh";
 
@@ -21,10 +22,12 @@ export interface Queries {
     windows: { args: []; result: ListedWindow };
     /** The arguments are those of `choose` in choice/choose.ts. */
     resolve: { args: [source: string, ...clusterIds: string[]]; result: ListedPoint };
-    history: { args: [key: string, clusterId: string, since: string]; result: KeyChange };
-    compare: { args: [pointName: string, prefix: string]; result: Difference };
-    /** Reads one `Difference` from each line of its input. */
-    apply: { args: [clusterId: string, quotaBytes: string]; result: Applied };
+    history: {
+        args: [key: string, clusterId: string, since: string, match: "key" | "prefix"];
+        result: KeyChange | Unlisted;
+    };
+    /** The keys below a prefix in a backup or at a point, in the order of their bytes. Without a lease, `lease` is "0". */
+    keys: { args: [name: string, prefix: string]; result: Record<"key" | "value" | "lease", string> };
 }
 
 export type Query = keyof Queries;
@@ -100,35 +103,8 @@ export interface ListedWindow {
     reason: string;
 }
 
-export interface KeyChange {
-    revision: number;
-    time: number;
-    /** Absent for a deletion. */
-    value?: string;
-    lease?: string;
-}
-
-/** A key that differs between a point and the live cluster. A value is absent if the key does not exist there. */
-export interface Difference {
-    key: string;
-    past?: string;
-    current?: string;
-    /** The live key's mod revision, or "0". Without it, the key is written only if it still has the value `current`. */
-    modRevision?: string;
-    hasLease?: true;
-}
-
-/** An upper bound for how much writing the value `past` grows the database file, which has pages of 4 KiB. */
-export function estimateGrowth({ key, past = "" }: Difference): number {
-    const bytes = 64 + 0.75 * (key.length + past.length);
-    return bytes < 512 ? 1.25 * bytes : bytes + Math.min(bytes, 4096);
-}
-
-/** The share of the quota that a restore of a prefix may fill. The rest is for the clients. */
-export const USABLE_QUOTA = 0.9;
-
-export interface Applied {
-    written: number;
-    /** The keys that changed since the comparison. */
-    conflicts: string[];
+/** Revisions whose changes the archive lacks. Without `last`, they reach to the present. */
+export interface Unlisted {
+    first: number;
+    last?: number;
 }

@@ -5,7 +5,7 @@
 import { courier } from "./commands/courier";
 import { idle, keepAwake } from "./commands/idle";
 import { printHistory } from "./commands/history";
-import { apply, compare } from "./commands/prefix";
+import { printKeys } from "./commands/prefix";
 import { printBackups, printPoint, printWindows } from "./commands/queries";
 import { record } from "./commands/record";
 import { restore } from "./commands/restore";
@@ -19,8 +19,7 @@ const QUERIES: { [Q in Query]: (...args: Queries[Q]["args"]) => Promise<void> } 
     windows: printWindows,
     resolve: printPoint,
     history: printHistory,
-    compare,
-    apply,
+    keys: printKeys,
 };
 const COMMANDS = { ...QUERIES, restore } as Record<string, (...args: string[]) => Promise<void>>;
 

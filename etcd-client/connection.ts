@@ -89,6 +89,28 @@ export class Connection {
         );
     }
 
+    /** etcd has all events only of the revisions after this one. */
+    async fetchCompactRevision(): Promise<number> {
+        if (!(await this.hasCompacted(1))) {
+            return 0;
+        }
+        // etcd cancels this watch with the answer, and reads no history for it.
+        const watch = this.stream("Watch/Watch");
+        const timer = setTimeout(() => watch.abort(new Error(`${this.url} did not answer in time`)), CALL_TIMEOUT_MS);
+        try {
+            watch.send({ create: { key: NUL, startRevision: 1 } });
+            for await (const { compactRevision } of watch) {
+                if (compactRevision !== "0") {
+                    return Number(compactRevision);
+                }
+            }
+            throw new Error(`${this.url} has ended the watch`);
+        } finally {
+            clearTimeout(timer);
+            watch.abort();
+        }
+    }
+
     /** Opens a stream. It ends if the member loses its leader, or announces a message larger than `maxBytes`. */
     stream<M extends Method>(method: M, maxBytes = Infinity): Stream<M> {
         const stream = this.request(method, { hasleader: "true" });

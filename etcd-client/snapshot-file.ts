@@ -10,7 +10,10 @@ const MAGIC = 0xed0cdaed;
 const FORMAT = 2;
 /** The size of a page header (ID, flags, element count, overflow pages). An element and a bucket header have the same size. */
 const HEADER = 16;
+const BRANCH = 1;
 const LEAF = 2;
+/** The offsets in a meta page. */
+const META = { magic: 16, format: 20, pageSize: 24, root: 32, transaction: 64, checksum: 72, end: 80 };
 /** A key in the bucket `key` is the revision, "_" and the sub-revision. A deletion has a further byte, "t". */
 const REVISION_BYTES = 17;
 
@@ -28,13 +31,14 @@ export class SnapshotFile {
 
     constructor(file: string) {
         this.descriptor = fs.openSync(file, "r");
-        const meta = this.readBytes(HEADER, 24);
-        if (meta.readUInt32LE(0) !== MAGIC || meta.readUInt32LE(4) !== FORMAT) {
+        const first = this.readBytes(0, META.end);
+        if (first.readUInt32LE(META.magic) !== MAGIC || first.readUInt32LE(META.format) !== FORMAT) {
             this.close();
             throw new Error("the snapshot has an unknown format");
         }
-        this.pageSize = meta.readUInt32LE(8);
-        const root = this.entries(this.readPage(meta.readBigUInt64LE(16)));
+        this.pageSize = first.readUInt32LE(META.pageSize);
+        const meta = chooseMeta([first, this.readBytes(this.pageSize, META.end)]);
+        const root = this.entries(this.readPage(meta.readBigUInt64LE(META.root)));
         this.buckets = new Map(Array.from(root, ([name, value]) => [name.toString(), value]));
     }
 
@@ -76,7 +80,10 @@ export class SnapshotFile {
 
     /** A small bucket is inline: it has no page of its own, and its elements follow its header. */
     private readBucket(name: string): Generator<Entry> {
-        const header = this.buckets.get(name)!;
+        const header = this.buckets.get(name);
+        if (!header) {
+            throw new Error(`the database is not etcd's: it has no bucket ${name}`);
+        }
         const root = header.readBigUInt64LE(0);
         return this.entries(root === 0n ? header.subarray(HEADER) : this.readPage(root));
     }
@@ -96,6 +103,10 @@ export class SnapshotFile {
     private readPage(id: bigint): Buffer {
         const position = Number(id) * this.pageSize;
         const first = this.readBytes(position, this.pageSize);
+        // A member's database has no hash. A page of zeros would otherwise read as one without keys.
+        if (first.readBigUInt64LE(0) !== id || ![BRANCH, LEAF].includes(first.readUInt16LE(8))) {
+            throw new Error(`the database is damaged at page ${id.toString()}`);
+        }
         const more = first.readUInt32LE(12);
         return more === 0 ? first : this.readBytes(position, (1 + more) * this.pageSize);
     }
@@ -116,6 +127,23 @@ export async function withSnapshot<T>(file: string, work: (snapshot: SnapshotFil
     } finally {
         snapshot.close();
     }
+}
+
+/** A member writes its two meta pages in turn. The newer one counts, unless a crash has torn it. */
+function chooseMeta(pages: Buffer[]): Buffer {
+    const transaction = (page: Buffer) => Number(page.readBigUInt64LE(META.transaction));
+    const [newest] = pages.filter(isIntact).sort((a, b) => transaction(b) - transaction(a));
+    if (!newest) {
+        throw new Error("the database is damaged in both meta pages");
+    }
+    return newest;
+}
+
+/** The checksum is FNV-1a with 64 bits. */
+function isIntact(meta: Buffer): boolean {
+    const step = (hash: bigint, byte: number) => BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n);
+    const checksum = meta.subarray(META.magic, META.checksum).reduce(step, 0xcbf29ce484222325n);
+    return checksum === meta.readBigUInt64LE(META.checksum);
 }
 
 const decodeRevision = (key: Buffer): number => Number(key.readBigInt64BE(0));

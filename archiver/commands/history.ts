@@ -1,55 +1,47 @@
-/** `history`: one key's changes, from the segments and then from the members. It logs every range that it could not read. */
-import { decodeEvent } from "../../etcd-client/messages";
+/** `history`: the changes of a key or a prefix, from the segments and then from the members. It prints each range that it could not read. */
+import { matchingEvents, toKeyChange } from "../../etcd-client/key-changes";
 import { endOfRun, type Contents, type Segment } from "../catalogue/histories";
 import type { Moment } from "../catalogue/names";
 import { HOURS_AT_ONCE } from "../contents/archive";
 import { isBefore, listDirectories, listOverview } from "../contents/listing";
-import { readRevisions, type Revision } from "../contents/segments";
+import { readRevisions } from "../contents/segments";
 import { fetchUsable } from "../contents/usable";
 import { withMember } from "../etcd/members";
 import { Watch } from "../record/watch";
-import { log, errorMessage, formatTime, SECOND, Timer } from "../support";
+import { log, formatTime, SECOND, Timer } from "../support";
 import { emit } from "./queries";
 
 /** The most revisions to read from a member. A longer watch would slow the member. */
 const MAX_UNARCHIVED = 10_000;
 const PROGRESS_INTERVAL = 5 * SECOND;
 
-type Use = (revision: Omit<Revision, "notBefore">) => Promise<void>;
+/** A member's events have no time. */
+type Use = (revision: { time?: number; events: Buffer[] }) => Promise<void>;
 
-export async function printHistory(encodedKey: string, clusterId: string, since: string): Promise<void> {
-    const key = Buffer.from(encodedKey, "base64");
+export async function printHistory(key: string, clusterId: string, since: string, match: string): Promise<void> {
+    const filter = { key: Buffer.from(key, "base64"), isPrefix: match === "prefix" };
     const progress = new Timer(PROGRESS_INTERVAL);
-    const use: Use = async ({ revision, time, events }) => {
-        if (progress.isDue) {
+    const use: Use = async ({ time, events }) => {
+        if (time !== undefined && progress.isDue) {
             progress.set(PROGRESS_INTERVAL);
             log(`reading the changes of ${formatTime(time)}. --since makes this faster`);
         }
-        // Decoding every event would take several times as long.
-        const candidates = events.filter((event) => time >= Number(since) && event.includes(key));
-        for (const { isDelete, kv } of candidates.map(decodeEvent).filter((event) => event.kv.key.equals(key))) {
-            const value = isDelete ? undefined : kv.value.toString("base64");
-            await emit<"history">({ revision, time, value, lease: kv.lease === "0" ? undefined : kv.lease });
+        for (const event of (time ?? Infinity) >= Number(since) ? matchingEvents(events, filter) : []) {
+            await emit<"history">(toKeyChange(event, time));
         }
     };
-    let end: number | undefined;
+    // Revision 1 is the empty database.
+    let end = 1;
     for (const history of (await listOverview(clusterId)).histories) {
-        warnAboutHole(end, history, Number(since));
-        end = await readSegments(history, Number(since), use);
+        end = await readSegments(history, end, Number(since), use);
     }
-    if (end !== undefined) {
-        await readMembers(clusterId, end, use).catch((error: unknown) =>
-            log(`warning: changes after revision ${end} are not listed: ${errorMessage(error)}`),
-        );
-    }
+    await readMembers(clusterId, end, use);
 }
 
-/** Warns about missing revisions after `end`, up to and including `until`. */
-function warnAboutHole(end: number | undefined, until: Moment, since: number): void {
-    if (end !== undefined && end < until.revision && until.time >= since) {
-        log(
-            `warning: the revisions ${end + 1} to ${until.revision} are not in the archive, so their changes are not listed`,
-        );
+/** Reports the missing revisions after `end`, up to and including `until`. */
+async function reportHole(end: number, until: Moment, since: number): Promise<void> {
+    if (end < until.revision && until.time >= since) {
+        await emit<"history">({ first: end + 1, last: until.revision });
     }
 }
 
@@ -67,16 +59,20 @@ async function* listSegmentsSince(history: Contents, since: number): AsyncGenera
     }
 }
 
-/** Returns the last revision that has a segment. */
-async function readSegments(history: Contents, since: number, use: Use): Promise<number> {
-    const start = history.bases[0]?.revision ?? history.revision;
+/** Returns the last revision that has a segment. `previousEnd` is that of the history before this one. */
+async function readSegments(history: Contents, previousEnd: number, since: number, use: Use): Promise<number> {
+    const start = history.bases[0] ?? history;
+    const begin = async (revision: number) => {
+        await reportHole(previousEnd, { revision, time: start.time }, since);
+        return revision;
+    };
     let end: number | undefined;
     for await (const segments of listSegmentsSince(history, since)) {
         for (const segment of segments) {
             // Retention deletes the segments before the oldest base.
-            end ??= Math.min(start, segment.first - 1);
+            end ??= await begin(Math.min(start.revision, segment.first - 1));
             if (segment.last > end && segment.time >= since) {
-                warnAboutHole(end, { revision: segment.first - 1, time: segment.time }, since);
+                await reportHole(end, { revision: segment.first - 1, time: segment.time }, since);
                 const from: number = Math.max(end, segment.first - 1);
                 end = endOfRun(segments, from);
                 await readRevisions(history, segments, { from, to: end }, use);
@@ -84,12 +80,13 @@ async function readSegments(history: Contents, since: number, use: Use): Promise
             end = Math.max(end, segment.last);
         }
     }
-    return end ?? start;
+    return end ?? begin(start.revision);
 }
 
-/** Reads the revisions that are not archived yet from a member. Events carry no time, so they get the current time. */
-const readMembers = (clusterId: string, after: number, use: Use): Promise<void> =>
-    withMember(async (etcd) => {
+/** Reads the revisions that are not archived yet from a member. If that fails, the command reads etcd itself, and says why it cannot. */
+async function readMembers(clusterId: string, after: number, use: Use): Promise<void> {
+    let end = after;
+    await withMember(async (etcd) => {
         const position = await etcd.position();
         const behind = position.clusterId === clusterId ? position.revision - after : 0;
         if (behind > MAX_UNARCHIVED || (behind > 0 && (await etcd.hasCompacted(after + 1)))) {
@@ -97,9 +94,11 @@ const readMembers = (clusterId: string, after: number, use: Use): Promise<void> 
         }
         const watch = new Watch(etcd, after + 1, { onCurrent: () => {}, maxBacklog: () => 2 * MAX_UNARCHIVED });
         for await (const change of behind > 0 ? watch.changes(behind) : []) {
-            await use({ ...change, time: Date.now() });
-            if (change.revision >= position.revision) {
+            await use(change);
+            end = change.revision;
+            if (end >= position.revision) {
                 return;
             }
         }
-    });
+    }).catch(() => emit<"history">({ first: end + 1 }));
+}

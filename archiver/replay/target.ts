@@ -35,12 +35,6 @@ export const formatChoice = (kind: "backup" | "archive", { name, time, revision 
 
 const formatChoices = (points: Point[]): string => points.map((point) => formatChoice("archive", point)).join(" or ");
 
-/** Only for commands/prefix.ts, until that uses `choose`. */
-export const resolve = (archive: Archive, name: string, ..._: string[]): Promise<Point> =>
-    Promise.resolve(
-        findNamedPoint(archive, name) ?? Promise.reject(new NotRestorable(`${name} is outside the windows`)),
-    );
-
 /** Returns the point with that name, or undefined if no window has it. */
 export function findNamedPoint({ histories }: Archive, name: string): Point | undefined {
     const named = parsePointName(name)!;

@@ -19,6 +19,7 @@ import { hasOwnVersion } from "../cluster/contract-version";
 import { extractError, waitForExit } from "../cluster/kubectl";
 import { allContainers, createdAt } from "../cluster/pods";
 import { findObject, type Objects, type View } from "../cluster/view";
+import { readLines } from "../support/lines";
 import { Refusal, UsageError } from "../terminal/errors";
 import { log, printable } from "../terminal/output";
 import { startReader } from "./reader";
@@ -78,11 +79,10 @@ export async function* query<Q extends Query>(
     view: Objects,
     name: Q,
     args: Queries[Q]["args"],
-    input?: Readable,
 ): AsyncGenerator<Queries[Q]["result"]> {
     const host = await openHost(view);
     try {
-        yield* runQuery(view, host, name, args, input);
+        yield* runQuery(view, host, name, args);
     } finally {
         await host.stop?.();
     }
@@ -93,13 +93,9 @@ async function* runQuery<Q extends Query>(
     { pod, container }: Host,
     name: Q,
     args: Queries[Q]["args"],
-    input?: Readable,
 ): AsyncGenerator<Queries[Q]["result"]> {
-    const command = [...(input ? [] : ["--attached"]), name, ...args];
-    const child = cluster.kubectl.start(inArchiver(pod, command, ["--stdin"], container), "pipe");
+    const child = cluster.kubectl.start(inArchiver(pod, ["--attached", name, ...args], ["--stdin"], container), "pipe");
     const status = waitForExit(child);
-    // The exit status reports why kubectl did not read its input.
-    input?.pipe(child.stdin!.on("error", () => {}));
     let failure = "";
     createInterface({ input: child.stderr! }).on("line", (line) => {
         const progress = /^\d{4}\S+Z (.*)/.exec(line)?.[1];
@@ -112,7 +108,7 @@ async function* runQuery<Q extends Query>(
     let isComplete = false;
     let hasReadAll = false;
     try {
-        for await (const line of createInterface({ input: child.stdout! })) {
+        for await (const line of readLines(child.stdout!)) {
             isComplete = line === END;
             if (!isComplete) {
                 yield JSON.parse(line) as Queries[Q]["result"];
@@ -164,6 +160,3 @@ export async function resolvePoint(view: View, target: string): Promise<ListedPo
     );
     return point!;
 }
-
-export const describePoint = ({ revision, time, warning }: ListedPoint): string =>
-    `revision ${revision}, as of ${new Date(time).toISOString()}${warning ? ` (WARNING: ${warning})` : ""}`;

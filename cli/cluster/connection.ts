@@ -1,6 +1,4 @@
 /** A gRPC connection to a member as root, through `kubectl port-forward`. It needs no other pod, and no space in the member's. */
-import type { SecureClientSessionOptions } from "http2";
-
 import { Connection } from "../../etcd-client/connection";
 import { Refusal } from "../terminal/errors";
 import type { Cluster } from "./cluster";
@@ -32,7 +30,7 @@ export async function readOwnAccess(view: View): Promise<Access> {
 }
 
 /** Skips the certificate check: the API server has identified the pod, and its certificate need not name localhost. */
-export const tlsOptions = ({ tls }: Access): SecureClientSessionOptions | undefined =>
+export const tlsOptions = ({ tls }: Access): (Access["tls"] & { rejectUnauthorized: false }) | undefined =>
     tls && { ...tls, rejectUnauthorized: false };
 
 export async function withEtcd<T>(access: Access, work: (etcd: Connection) => Promise<T>): Promise<T> {

@@ -6,7 +6,7 @@ import * as fs from "fs";
 import type { Connection } from "../../etcd-client/connection";
 import { loginChanges, readLogins } from "../../archiver/etcd/logins";
 import { NUL } from "../../etcd-client/messages";
-import { SnapshotFile, type Change } from "../../etcd-client/snapshot-file";
+import { SnapshotFile, withSnapshot, type Change } from "../../etcd-client/snapshot-file";
 import { Compacted, Watch } from "../../archiver/record/watch";
 import { downloadSnapshot } from "../../cli/backups/snapshot-file";
 import { sandboxRoot } from "../../tools/test-runner/sandbox";
@@ -60,6 +60,25 @@ for (const [index, version] of VERSIONS.entries()) {
                 } finally {
                     file.close();
                 }
+            }));
+
+        it("keeps the newest keys of its database under either meta page, and numbers the pages, so zeros are noticed", () =>
+            Members.with({ version }, async (members, etcd) => {
+                const copy = `${members.directory}/db`;
+                const lastRevision = () =>
+                    withSnapshot(copy, (file) => [...file.changes(0, Infinity)].at(-1)?.revision);
+                for (let round = 0; round < 4; round++) {
+                    const revision = await members.put("a", `value ${round}`.padEnd(2000));
+                    // A snapshot commits the member's writes.
+                    await saveSnapshot(members, etcd);
+                    fs.copyFileSync(`${members.dataOf(0)}/member/snap/db`, copy);
+                    assert.equal(await lastRevision(), revision);
+                }
+                const bytes = fs.readFileSync(copy);
+                const pageSize = bytes.readUInt32LE(24);
+                const page = Math.floor(bytes.indexOf("value 3") / pageSize);
+                fs.writeFileSync(copy, bytes.fill(0, (page - 1) * pageSize, (page + 1) * pageSize));
+                await assert.rejects(lastRevision(), /the database is damaged/);
             }));
 
         for (const newer of VERSIONS.slice(index + 1)) {

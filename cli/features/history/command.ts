@@ -1,28 +1,33 @@
-/** `history`: a key's changes, from the continuous backups. */
-import { Readable } from "stream";
-
+/** `history`: the changes of a key, or of the keys below a prefix. */
 import { InvalidArgumentError, type Command } from "commander";
 
-import type { KeyChange } from "../../../archiver/contract";
 import { millisecondsAgo } from "../../../components/etcd-cluster/for-cli";
-import { previousClusterIds, recordedClusterId, query } from "../../backups/archiver";
-import { base64, shown } from "../../backups/key-text";
+import type { KeyChange } from "../../../etcd-client/key-changes";
+import { isContinuous } from "../../backups/archiver";
+import { shown } from "../../backups/key-text";
 import type { Cluster } from "../../cluster/cluster";
 import { readView } from "../../cluster/view";
 import { add } from "../../command-line";
-import { EXIT } from "../../terminal/errors";
+import { EXIT, Refusal } from "../../terminal/errors";
 import { printJsonArray, print, log, table, type OutputOptions } from "../../terminal/output";
+import { Changes, type Scope } from "./changes";
+
+/** A longer list is printed as several tables, so that its rows are not all held. */
+const TABLE_ROWS = 1000;
+
+type Options = OutputOptions & Scope & { prefix?: boolean };
 
 export function addHistory(program: Command): void {
     add(
         program,
         "history",
-        "Lists a key's changes from the continuous backups, also those that etcd has compacted.",
-        ["history /orders/17 --since 2h"],
+        "Lists the changes of a key or a prefix, with their revisions. Continuous backups add their times, and the changes that etcd has compacted.",
+        ["history --prefix /orders/", "history /orders/17 --since 2h"],
         history,
     )
         .argument("<key>")
-        .option("--since <duration>", "read only that far back, which is faster", duration)
+        .option("--prefix", "list all keys that start with the key")
+        .option("--since <duration>", "read the continuous backups only that far back, which is faster", duration)
         .option("--cluster-id <id>", "read the time before a restore; backup list shows the IDs", clusterId);
 }
 
@@ -40,39 +45,47 @@ function duration(text: string): number {
     return millisecondsAgo(text.trim());
 }
 
-/** `since` is in milliseconds before now. */
-async function history(
-    cluster: Cluster,
-    options: OutputOptions & { since?: number; clusterId?: string },
-    key: string,
-): Promise<number> {
+async function history(cluster: Cluster, options: Options, key: string): Promise<number> {
     const view = await readView(cluster);
-    const since = options.since === undefined ? 0 : Date.now() - options.since;
-    const id = options.clusterId ?? recordedClusterId(view);
-    const previousIds = options.clusterId === undefined ? previousClusterIds(view) : [];
-    async function* changes(): AsyncGenerator<KeyChange> {
-        for (const each of [id, ...previousIds].reverse()) {
-            yield* query(view, "history", [base64(key), each, String(since)]);
-        }
-    }
+    const isPrefix = options.prefix ?? false;
+    const changes = new Changes(view, { key: Buffer.from(key), isPrefix }, options);
     if (options.output === "json") {
-        await printJsonArray(changes());
-        return EXIT.ok;
+        await printJsonArray(changes);
+    } else if ((await printTables(changes, isPrefix)) === 0) {
+        const earlier = `. For the time before a restore, pass the earlier --cluster-id from: ${cluster.command("backup list")}`;
+        const what = isPrefix ? "a key with this prefix" : "exactly this key";
+        log(`- no change of ${what} was found${isContinuous(view) ? earlier : ""}`);
     }
-    const rows = await Readable.from(changes(), { highWaterMark: 1 }).map(formatRow).toArray();
-    if (rows.length > 0) {
-        print(options, undefined, table([["TIME", "REVISION", "CHANGE", "VALUE"], ...(rows as string[][])]));
-    } else {
-        log(
-            `- no change of exactly this key was found in cluster ${id}. For the time before a restore, pass the earlier --cluster-id from: ${cluster.command("backup list")}`,
-        );
+    if (changes.failure) {
+        const cause = changes.failure instanceof Refusal ? changes.failure.reason : changes.failure.message;
+        throw new Error(`the list is incomplete, because the continuous backups could not be read: ${cause}`);
     }
     return EXIT.ok;
 }
 
-const formatRow = ({ time, revision, value, lease }: KeyChange): string[] => [
-    new Date(time).toISOString(),
+/** Returns the number of changes. */
+async function printTables(changes: Changes, withKeys: boolean): Promise<number> {
+    const heading = ["TIME", "REVISION", "CHANGE", ...(withKeys ? ["KEY"] : []), "VALUE"];
+    const rows: string[][] = [];
+    const flush = () => print({}, undefined, table([heading, ...rows.splice(0)]));
+    let count = 0;
+    for await (const change of changes) {
+        count++;
+        rows.push(formatRow(change, withKeys));
+        if (rows.length === TABLE_ROWS) {
+            flush();
+        }
+    }
+    if (rows.length > 0) {
+        flush();
+    }
+    return count;
+}
+
+const formatRow = ({ time, revision, key, value, lease }: KeyChange, withKey: boolean): string[] => [
+    time === undefined ? "-" : new Date(time).toISOString(),
     String(revision),
     value === undefined ? "delete" : lease ? "put with lease" : "put",
+    ...(withKey ? [shown(key)] : []),
     shown(value ?? ""),
 ];

@@ -30,7 +30,7 @@ export function describeRestore(view: View, { given, snapshot }: Source, prepare
 
 const formatTime = (time: number): string => new Date(time).toISOString().replace(/\.\d+/, "");
 
-function describeOrigin({ cluster, clusterId, namespace, stack, isOwn }: ListedPoint): string {
+export function describeOrigin({ cluster, clusterId, namespace, stack, isOwn }: ListedPoint): string {
     const parts = [`${cluster} with ID ${clusterId}`, namespace && `namespace ${namespace}`, stack && `stack ${stack}`];
     return `${isOwn ? "this cluster" : "cluster"} ${parts.filter(Boolean).join(", ")}`;
 }

@@ -61,6 +61,16 @@ describe("etcd-cluster", () => {
         });
     });
 
+    it("finds a deletion in etcd's own history, and brings the prefix back without backups", async () => {
+        await cliOk(stack, "etcdctl -- put /app/1 kept");
+        await cliOk(stack, "etcdctl -- del --prefix /app/");
+        const { revision } = JSON.parse(await cliOk(stack, "history --prefix /app/ -o json")).at(-1);
+        const restore = `etcd-cluster -n ${stack.namespace} restore --prefix /app/ --to ${revision - 1} --yes`;
+        const { status, stderr } = await shell(stack, `cd ${process.env.TEST_WORK} && ${restore}`);
+        assert.equal(status, 0, stderr);
+        assert.equal(await cliOk(stack, "etcdctl -- get --prefix /app/"), "/app/1\nkept\n");
+    });
+
     it("finds the cluster of a stack", async () => {
         const { stdout, stderr } = await shell(stack, "etcd-cluster restart --stack test --dry-run -o json");
         assert.equal(JSON.parse(stdout).plan.namespace, stack.namespace, stderr);

@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 
 import { groupHistories } from "../../../archiver/catalogue/histories";
 import { findWindows } from "../../../archiver/catalogue/windows";
-import { estimateGrowth } from "../../../archiver/contract";
 import { Bases } from "../../../archiver/record/bases";
 import { basesToKeep } from "../../../archiver/record/retention";
 import { relativeSelector } from "../../../cli/backups/archiver";
 import { shown } from "../../../cli/backups/key-text";
 import { archiveFinding } from "../../../cli/diagnosis/backups";
 import { refuseIfTooLarge } from "../../../cli/features/restore/prefix";
+import { estimateGrowth } from "../../../cli/features/restore/prefix-write";
 import type { EtcdClusterArgs } from "../../../components";
 import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
 import { pointSelector } from "../../../components/etcd-cluster/settings/formats/recovery-points";

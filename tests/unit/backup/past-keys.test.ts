@@ -7,7 +7,7 @@ import * as path from "path";
 import { parse } from "protobufjs";
 
 import { encode, storedEvent } from "../../../etcd-client/messages";
-import { Keys } from "../../../archiver/replay/past-keys";
+import { Keys } from "../../../etcd-client/past-keys";
 
 const KEY_VALUE = parse('syntax = "proto3"; message KV { bytes key = 1; bytes value = 5; }').root.lookupType("KV");
 const event = (key: string, value?: Buffer) =>

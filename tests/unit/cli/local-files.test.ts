@@ -114,34 +114,8 @@ describe("etcd-cluster", function () {
         assert.deepEqual([status, machine.calls("kubectl").join().includes("saving")], [2, false]);
     });
 
-    it("restore --prefix exits after a failed write", () => {
-        const answer = `case $* in
-            *resolve*) echo '{"name":"p","revision":1,"time":1}'; echo end ;;
-            *) exec timeout 100 yes '{"key":"L2E=","past":"${"A".repeat(4000)}"}' ;;
-        esac`;
-        const { status, stderr } = run("restore --prefix /a --to latest --yes", answer, SMALL_DISK);
-        assert.match(stderr, /EFBIG/);
-        assert.deepEqual([status, leftovers()], [1, []]);
-    });
-
-    it("restore --prefix says what is wrong with an undo file", () => {
-        machine.write("empty", "");
-        machine.write("cut", '{"key":"L2E=","past":"AAAA"}\n{"key":"L2');
-        fs.truncateSync(machine.write("endless", ""), 2 ** 30);
-        const problems = {
-            empty: "is empty",
-            cut: "is truncated",
-            missing: "does not exist",
-            endless: "is not a file that",
-        };
-        for (const [file, problem] of Object.entries(problems)) {
-            const { status, stderr } = run(`restore --prefix /a ${file} --yes`);
-            assert.deepEqual([status, stderr.includes(`${file} ${problem}`)], [2, true], stderr);
-        }
-    });
-
     it("history lists more values than fit in its memory", () => {
-        machine.write("change", `${JSON.stringify({ revision: 2, time: 1, value: "A".repeat(2e6) })}\n`);
+        machine.write("change", `${JSON.stringify({ revision: 2, time: 1, key: "L2E=", value: "A".repeat(2e6) })}\n`);
         const answer = "for i in $(seq 80); do cat change; done; echo end";
         for (const format of ["text", "json"]) {
             const { status, stderr } = run(
