@@ -4,10 +4,14 @@ import { findObject, type View } from "../cluster/view";
 import { Refusal } from "../terminal/errors";
 import type { Found } from "./finding";
 
-export function missingTemplates(view: View): Found {
-    const { backup, backupList, restoreTemplate, safetyTemplate, replayTemplate } = view.cluster.names;
-    const hasBackups = findObject(view, "ConfigMap", backup) !== undefined;
-    const needed = [restoreTemplate, ...(hasBackups ? [backupList, safetyTemplate, replayTemplate] : [])];
+/** In a stack without backups, the template for a file is needed only once someone restores. */
+export const missingTemplates = (view: View): Found => hasBackups(view) && findMissing(view);
+
+const hasBackups = (view: View): boolean => findObject(view, "ConfigMap", view.cluster.names.backup) !== undefined;
+
+function findMissing(view: View): Found {
+    const { backupList, restoreTemplate, safetyTemplate, replayTemplate } = view.cluster.names;
+    const needed = [restoreTemplate, ...(hasBackups(view) ? [backupList, safetyTemplate, replayTemplate] : [])];
     const missing = needed.filter((name) => !findObject(view, "Job", name));
     return (
         missing.length > 0 && {
@@ -22,7 +26,7 @@ export function missingTemplates(view: View): Found {
 }
 
 export function refuseWithoutTemplates(view: View): void {
-    const finding = missingTemplates(view);
+    const finding = findMissing(view);
     if (finding) {
         throw new Refusal(finding.problem, finding.next);
     }

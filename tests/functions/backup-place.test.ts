@@ -27,6 +27,7 @@ function runPlace(code: string, facts: Record<string, string> = STARTED) {
         }
         recovered() { echo 'recovered "${REQUEST}"' >"$STATE_DIR/cluster-state"; }
         etcd_serving() { :; }
+        event_emit() { :; }
         pods_read() { REVISION=new; echo '1 u new False yes' >"$STATE_DIR/pods"; }
         cause_refresh() { :; }
         kube() { if [ "$2" != persistentvolumeclaims ]; then echo "$*" >&3; fi; }
@@ -36,13 +37,40 @@ function runPlace(code: string, facts: Record<string, string> = STARTED) {
 const gaveUp = (why: string, out = "sleep, sleep") => ({ status: 1, out, verdict: `${why}. Nothing was changed` });
 
 describe("the restore Job", () => {
-    it("waits for the file, copies it, and deletes it only after the member has recovered from it", () => {
-        const onSleep = 'if [ "$slept" = 1 ]; then facts_set prepared yes; else recovered; fi';
-        assert.deepEqual(runPlace(`${clock(1, onSleep)}\nmain`, { ...STARTED, backup: "b" }), {
-            status: 0,
-            out: "sleep, describe, unpack, accept, sleep, discard",
-            verdict: "the recovery from backup b was completed or refused",
-        });
+    it("waits for the data, copies it, deletes it once the member has recovered, and ends after the logins' check", () => {
+        const onSleep = "case $slept in 1) facts_set prepared yes ;; 2) recovered ;; *) facts_set checked yes ;; esac";
+        const { status, out, verdict } = runPlace(`${clock(1, onSleep)}\nmain`, { ...STARTED, bytes: "1" });
+        assert.deepEqual([status, verdict], [0, "the data is restored, and the logins work"]);
+        assert.match(
+            out,
+            /^describe, sleep, describe, unpack, accept, sleep, discard, sleep, cluster_state_set logins-recovered 1 nonce/,
+        );
+    });
+
+    it("fails, without claiming that nothing was changed, if a login does not work afterwards", () => {
+        const { status, verdict } = runPlace("facts_set failed 'login: app cannot log in'; check_logins");
+        assert.deepEqual([status, verdict], [1, "login: app cannot log in. The data is restored"]);
+    });
+
+    it("checks the logins of a command's restore that an evicted pod has delivered", () => {
+        const { verdict } = runPlace("COMMANDED=yes; recovered; facts_set checked yes; main");
+        assert.equal(verdict, "the data is restored, and the logins work");
+    });
+
+    it("refuses a source of over twice the quota before its transfer, with the settings that fit", () => {
+        const { out, verdict } = runPlace(`SOURCE=upload:${3 * 2 ** 30}; main`);
+        assert.equal(out, "describe");
+        assert.match(
+            verdict!,
+            /^size: the source has 3072Mi.* quotaBackendBytes to 3841Mi and storageSize to at least 8194Mi/,
+        );
+    });
+
+    it("refuses a source that the volume cannot hold before its transfer, unless the volume is to expand", () => {
+        const upload = `described='1024 3.6 ${2 ** 20}' SOURCE=upload:${2 ** 29}; upload_receive() { exit 7; }`;
+        assert.match(runPlace(`${upload}; main`).verdict!, /lacks 512 MB for this data. Set storageSize to 2Gi/);
+        const expanding = `kube_read_statefulset() { STS_SIZE=2Gi; }; kube() { echo datadir-set-1 1Gi 1Gi '<none>'; }`;
+        assert.equal(runPlace(`${upload}; ${expanding}; main`).status, 7);
     });
 
     it("only cleans up, without downloading a backup, when the request is already completed", () => {
@@ -64,7 +92,9 @@ describe("the restore Job", () => {
         const events = `kube() { echo "7 Pod $POD_NAME $POD_UID Failed \\"Failed to pull image: not found\\""; }`;
         assert.deepEqual(
             runPlace(`${clock(45)}\n${events}\nawait_backup`, {}),
-            gaveUp("pod: set-1: cannot pull backup.image or the etcd image: Failed to pull image: not found"),
+            gaveUp(
+                "pod: set-1: cannot pull backup.nodeImage, backup.image or the etcd image: Failed to pull image: not found",
+            ),
         );
     });
 
@@ -128,7 +158,7 @@ describe("the restore Job", () => {
     });
 
     it("does not restart an outdated pod for a rollback, because the cluster is serving", () => {
-        assert.equal(poll("old True", { confirmation: "b@a1" }), "runs");
+        assert.equal(poll("old True", { serving: "url" }), "runs");
     });
 
     for (const [broken, round] of [
@@ -170,7 +200,7 @@ describe("the restore Job", () => {
 
     it("sends nothing to a member that lacks the space, or has another etcd", () => {
         for (const [code, why] of [
-            ["described='-1 3.6'", /lacks 1 MB for the backup/],
+            ["described='-1 3.6'", /lacks 1 MB for this data/],
             ["described='9 3.5'", /runs etcd 3.5, and this Job etcd 3.6. An update has not finished/],
         ] as const) {
             const { out, verdict } = runPlace(`${code}; place`);
@@ -190,15 +220,6 @@ describe("the restore Job", () => {
         assert.equal(runPlace("recovered; place").out, "");
     });
 
-    it("continues after the request's expiry only if an earlier pod of the Job had started in time", () => {
-        const request = (expires: number) => `
-            printf '%s\\n' 'recover-from "${REQUEST}"' 'expires "${expires}"' >"$STATE_DIR/cluster-state"
-            kube() { case $1 in patch) echo yes >"$DATA_ROOT/job" ;; get) file_read "$DATA_ROOT/job" ;; esac; }
-            read_cluster_id; check_expiry`;
-        assert.equal(runPlace(request(9e9) + request(1)).status, 0);
-        assert.match(runPlace(request(1)).verdict!, /the request expired before this pod started/);
-    });
-
     it("expands the member's volume before it copies the file", () => {
         const expands = 'pvc_expand() { echo "expand $1" >&3; EXPANSION_STATUS=growing; [ "${slept:-0}" = 1 ]; }';
         assert.equal(
@@ -212,15 +233,24 @@ describe("the restore Job", () => {
         assert.equal(runPlace(`${clock(90)}\n${never}\nplace`).out, "sleep, sleep, describe, unpack, accept");
     });
 
-    const fileKept = { status: 0, out: "sleep, sleep", verdict: undefined };
+    const NOT_BEGUN = "held: set-1 has not begun within 300 s. etcd-cluster doctor shows what it waits for";
 
-    it("keeps the file when a different request is blocked", () => {
+    it("does not take the obstacle of a different request for its own", () => {
         const blocked = `echo 'recovery-hold "1 earlier a.db: it is damaged"' >"$STATE_DIR/cluster-state"`;
-        assert.deepEqual(runPlace(`${clock(150)}\n${blocked}\nawait_outcome`), fileKept);
+        assert.deepEqual(
+            runPlace(`${clock(150)}\n${blocked}\nawait_outcome`),
+            gaveUp(NOT_BEGUN, "sleep, sleep, discard"),
+        );
     });
 
-    it("keeps the file when reading the cluster state fails", () => {
-        const fails = 'cluster_state_read() { cp "$STATE_DIR/cluster-state" "$STATE_DIR/cluster-state.$$"; return 1; }';
-        assert.deepEqual(runPlace(`${clock(150)}\n${fails}\nrecovered; await_outcome`), fileKept);
+    it("waits for a member that has begun, however long it takes", () => {
+        const begun = `echo 'recovery-begun "${REQUEST}"' >"$STATE_DIR/cluster-state"`;
+        assert.equal(runPlace(`${clock(150)}\n${begun}\nawait_outcome`).status, 99);
+    });
+
+    it("keeps the directory of a restore that has begun and is blocked", () => {
+        const state = `printf '%s\\n' 'recovery-begun "${REQUEST}"' 'recovery-hold "${REQUEST}: full"' >"$STATE_DIR/cluster-state"`;
+        const { status, out } = runPlace(`${clock(150)}\n${state}\nawait_outcome`);
+        assert.deepEqual([status, out], [1, "sleep"]);
     });
 });

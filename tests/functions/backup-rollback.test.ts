@@ -8,22 +8,25 @@ const REQUEST = "1 nonce b.db";
 const CONFIRMATION = `${STEM}@a1`;
 const key = (name: string, value = REQUEST) => `${name} "${value}"`;
 
-describe("what the restore Job passes to fetch.sh", () => {
+describe("what the restore Job passes to the other containers", () => {
     function facts(state: string[], { serving = "", confirmation = "", formed = "a1" } = {}) {
         const shell = step("backup/place").with({ RECOVERY: REQUEST, CONFIRMATION: confirmation });
         const { out } = shell
             .has("state/place/cluster-state", [key("formed", formed), ...state].join("\n"))
             .run(
-                `etcd_serving() { printf '${serving}'; }\ntarget_exec() { return 1; }\nread_cluster_id || cat "$STATE_DIR/status"`,
+                `etcd_serving() { printf '${serving}'; }\ntarget_exec() { return 1; }\nread_cluster || cat "$STATE_DIR/status"`,
             );
         return [...out, ...(shell.file("work/facts")?.split("\n") ?? [])];
     }
     const serving = { serving: "2", confirmation: CONFIRMATION };
 
-    it("demands a confirmation while a quorum serves, even after its veto", () => {
-        assert.deepEqual(facts([], { serving: "2" }), ["confirmation none", "life a1"]);
+    const SERVING = /^serving http:\/\/set-2\./;
+
+    it("is a serving member and the confirmed source while a quorum serves, even after its veto", () => {
         for (const state of [[], [key("recovery-refused")], [key("rollback")]]) {
-            assert.deepEqual(facts(state, serving), [`confirmation ${CONFIRMATION}`, "life a1"]);
+            const [url, ...rest] = facts(state, serving);
+            assert.match(url!, SERVING);
+            assert.deepEqual(rest, [`selector backup:${STEM}`, "life a1"]);
         }
     });
 
@@ -41,9 +44,9 @@ describe("what the restore Job passes to fetch.sh", () => {
         assert.deepEqual(facts([key("superseded")], serving), []);
     });
 
-    it("is the confirmed backup, without a second safety backup, when a claimed rollback is resumed", () => {
+    it("is nothing when a claimed rollback is resumed, because the member has the directory", () => {
         for (const members of [serving, { confirmation: CONFIRMATION }]) {
-            assert.deepEqual(facts([key("rollback"), key("recovery-begun")], members), [`selector ${STEM}`, "life a1"]);
+            assert.deepEqual(facts([key("rollback"), key("recovery-begun")], members), []);
         }
     });
 
@@ -65,7 +68,15 @@ describe("a rollback", () => {
      * succeeds, except for the stubs that `code` replaces.
      */
     function rollBack(code = "") {
-        const shell = step("backup/place", { begun: "yes", "begun-prepare": "yes", prepared: "yes", backup: "b" })
+        const prepared = {
+            prepared: "yes",
+            name: STEM,
+            backup: "b",
+            bytes: "1",
+            "current-bytes": "1",
+            "current-keys": "5",
+        };
+        const shell = step("backup/place", { begun: "yes", "begun-prepare": "yes", ...prepared })
             .with({ RECOVERY: REQUEST, CONFIRMATION, SAFETY_JOB: "safety", SAFETY_RESULTS: "safety-results" })
             .has("state/place/cluster-state", [key("formed", "a1"), key("recover-from")].join("\n"));
         const { status, out } = shell.run(`
@@ -73,7 +84,8 @@ describe("a rollback", () => {
             did() { echo "$*" >&3; }
             no() { KUBE_ERROR=unreachable; return 1; }
             succeeded='' active='' alarm=no
-            event_emit() { echo "$2 $3" >>"$DATA_ROOT/events"; }
+            event_emit() { [ "$2" = Plan ] || echo "$2 $3" >>"$DATA_ROOT/events"; }
+            measure_room() { :; }
             event_report_status() { :; }
             etcd_serving() { echo 0; }
             pods_read() { REVISION=new STS_REPLICAS=2; printf '%s\\n' "0 u \${revision:-new} True yes" '1 u new True yes' >"$STATE_DIR/pods"; }
@@ -81,7 +93,7 @@ describe("a rollback", () => {
             await_outcome() { did await; }
             target_exec() {
                 case "$2 $3 $4" in
-                    *describe) echo 9 3.6 ;;
+                    *etcdctl.sh*) did "$4"; "etcd_$4" ;;
                     *discard) did delete ;;
                     'sh /scripts/member/writes.sh '*) did "$4"; "writes_\${4#are-}" ;;
                 esac
@@ -109,12 +121,6 @@ describe("a rollback", () => {
     }
     const ALL_STEPS = "place stop backup are-stopped claim await";
 
-    it("does not begin once its request has expired", () => {
-        const { status, steps, verdict } = rollBack("JOB_NAME=restore; request_has_expired() { :; }");
-        assert.equal(status, 1);
-        assert.doesNotMatch(steps, /place|stop/);
-        assert.match(verdict!, /the request expired before this pod started/);
-    });
     function assertFails(code: string, steps: string, why: RegExp): void {
         const result = rollBack(code);
         assert.deepEqual([result.status, result.steps], [1, steps]);
@@ -129,7 +135,7 @@ describe("a rollback", () => {
         });
         assert.deepEqual(shell.file("data/events")!.split("\n"), [
             "SafetyBackup the data before the rollback is kept: backup s.db is verified",
-            "Restoring restoring backup b",
+            "Restoring restoring b",
         ]);
         assert.match(
             shell.file("data/gate")!,
@@ -137,9 +143,43 @@ describe("a rollback", () => {
         );
     });
 
-    it("tells fetch.sh how much space the member has", () => {
-        assert.match(rollBack().shell.file("work/facts")!, /^room 9$/m);
+    it("takes no safety backup of a cluster that still has no key once its writes are stopped", () => {
+        const empty = "facts_set current-keys 0; CONFIRMATION=''";
+        assert.equal(rollBack(`${empty}; etcd_get() { :; }`).steps, "place stop get are-stopped claim await");
+        assertFails(`${empty}; etcd_get() { echo /k; }`, "place stop get delete suspend resume", /has written keys/);
+        assertFails(`${empty}; etcd_get() { no; }`, "place stop get delete suspend resume", /does not answer/);
     });
+
+    it("resumes writes if the users have changed since they were read", () => {
+        const at = (revision: number) => `facts_set auth-revision 7; etcd_auth() { echo 'AuthRevision: ${revision}'; }`;
+        assert.equal(rollBack(at(7)).steps, "place stop backup auth are-stopped claim await");
+        assertFails(at(70), "place stop backup auth delete suspend resume", /users or roles have changed/);
+    });
+
+    describe("without a store", () => {
+        const COMMAND = `SAFETY_JOB='' COMMANDED=yes; approval_read_confirmation() { :; }`;
+        const attend = 'file_write "$WORK_DIR/attended" "$(clock_now)"';
+
+        it("claims the request once the command has saved the safety copy", () => {
+            const saves = `sleep() { did "$(facts_get needs)"; facts_set saved yes; }`;
+            assert.equal(
+                rollBack(`${COMMAND}; ${attend}; ${saves}`).steps,
+                "place stop safety-copy are-stopped claim await",
+            );
+        });
+
+        it("never stops writes for a command that was killed", () =>
+            assertFails(`${COMMAND}; ${clock(60)} >/dev/null`, "place delete", /the command has ended/));
+
+        it("resumes writes if the command is killed while it saves the copy", () =>
+            assertFails(`${COMMAND}; ${clock(60)} >/dev/null; ${attend}`, "place stop delete resume", /has ended/));
+
+        it("is refused to the config keys", () =>
+            assertFails("SAFETY_JOB=''", "", /^unconfirmed: .* no place for a safety copy/));
+    });
+
+    it("is refused to the command while a change to clients has not finished", () =>
+        assertFails("COMMANDED=yes LOGINS='hash app'; approval_read_confirmation() { :; }", "", /has not finished/));
 
     it("is a plain restore without a quorum, even if a member runs older scripts", () => {
         assert.equal(rollBack("etcd_serving() { :; }; CONFIRMATION='' revision=old").steps, "place await");
@@ -238,36 +278,25 @@ describe("a rollback", () => {
 
     const CLAIMED = `printf '\\n%s' '${key("rollback")}' '${key("recovery-begun")}' >>"$STATE_DIR/cluster-state"`;
 
-    it("does not guess the backup if confirmRollback was unset after the claim", () => {
-        const { status, steps, verdict, shell } = rollBack(`alarm=yes CONFIRMATION=''; ${CLAIMED}`);
-        assert.deepEqual([status, steps], [1, ""]);
-        assert.match(verdict!, /^rollback: confirmRollback names the backup .* set it again\. The rollback has begun/);
-        assert.doesNotMatch(shell.file("work/facts")!, /^(life|selector) /m);
-    });
-
     it("does not claim that nothing was changed once the request is claimed", () => {
         const HELD = "await_outcome() { did await; give_up held blocked; }";
-        const begun = /^held: blocked\. The rollback has begun, and the safety backup has the previous data$/;
+        const begun = /^held: blocked\. The rollback has begun\. .* etcd-cluster recover returns to it$/;
         assertFails(HELD, ALL_STEPS, begun);
-        assertFails(`alarm=yes; ${CLAIMED}; ${HELD}`, "place await", begun);
+        assertFails(`alarm=yes; ${CLAIMED}; ${HELD}`, "await", begun);
         assertFails(FAILED_BACKUP, "place stop backup delete suspend resume", /denied\. .*Nothing was changed$/);
     });
 
     it("names a restore into a new stack if the store takes no safety backup", () => {
-        for (const [backup, kind] of [
-            ["b", "backup"],
-            ["archive:b", "archive"],
-        ]) {
-            const { verdict } = rollBack(`${FAILED_BACKUP}; facts_set backup ${backup}`);
-            assert.ok(
-                verdict!.includes(`new stack with backup.check off and recoverSnapshot ${kind}:${STEM}.`),
-                verdict,
-            );
-        }
+        assert.ok(
+            rollBack(FAILED_BACKUP).verdict!.includes(`restore backup:${STEM} into a new stack, with recoverStore`),
+        );
     });
 
     it("tells a user of the command to repeat that, and not pulumi up", () => {
-        assert.match(rollBack("JOB_NAME=set-restore-now succeeded=1").verdict!, /the same etcd-cluster command/);
+        assert.match(
+            rollBack("COMMANDED=yes succeeded=1; approval_read_confirmation() { :; }").verdict!,
+            /the same etcd-cluster command/,
+        );
     });
 
     it("reports how to resume writes only if it cannot do so itself", () => {

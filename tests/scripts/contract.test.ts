@@ -99,9 +99,6 @@ describe("the contract between the command and the pods", () => {
     it("covers an upload, and every field of the report", async () => {
         await call(["upload", "receive"], "data");
         await call(["upload", "accept", "snapshot.db", createHash("sha256").update("data").digest("hex")]);
-        for (const directory of ["set-aside", "incoming-1"]) {
-            fs.cpSync(cluster.pod(0).path("data/snapshot.db"), cluster.pod(0).path("data", directory, "file"));
-        }
         const report = await fetchReport();
         const isSet = (value: unknown) => (typeof value === "number" ? value > 0 : Boolean(value));
         const unset = (type: string, value: object) =>
@@ -110,6 +107,5 @@ describe("the contract between the command and the pods", () => {
         assert.deepEqual(unset("PodReport", { ...report, statusSeconds: report.statusSeconds! + 1 }), ["isJoining"]);
         assert.deepEqual(unset("Metrics", report.metrics!), []);
         assert.equal(report.clusterId, await cluster.clusterId(cluster.pod(0)));
-        assert.equal(report.uploadBytes, 4);
     });
 });

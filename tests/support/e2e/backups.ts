@@ -38,13 +38,12 @@ export async function loseAllVolumes(stack: EtcdStack): Promise<void> {
 }
 
 /** Runs the documented commands that restore the latest backup. */
-export const restoreLatest = (stack: EtcdStack) =>
-    typed(stack, runbook("Restore a backup", "docs/config-procedures.md")[0]!);
+export const restoreLatest = (stack: EtcdStack) => typed(stack, runbook("Restore", "docs/config-procedures.md")[0]!);
 
 /** Runs the documented commands that unset the request afterwards. */
 export const unsetRestore = (stack: EtcdStack) =>
-    typed(stack, runbook("Remove the request", "docs/config-procedures.md")[0]!);
+    typed(stack, runbook("Repeat or remove a request", "docs/config-procedures.md")[0]!);
 
-/** Runs the documented commands for a new stack. */
+/** Runs the documented commands for a new stack, in which one key and one update restore a source. */
 export const restoreIntoNewStack = (stack: EtcdStack, source = "backup:latest") =>
-    typed(stack, runbook("Restore into a new stack", "docs/disaster-recovery.md")[0]!.replace("backup:latest", source));
+    typed(stack, runbook("Restore", "docs/config-procedures.md")[0]!.replace("backup:latest", source));

@@ -39,8 +39,13 @@ export async function cliOk(stack: EtcdStack, words: string, input?: string): Pr
 }
 
 /** Kills the command together with the programs that it has started. */
-export async function killedWhen(stack: EtcdStack, words: string, moment: () => Promise<unknown>): Promise<void> {
-    const options = { env: stack.environment, detached: true, stdio: "ignore" } as const;
+export async function killedWhen(
+    stack: EtcdStack,
+    words: string,
+    moment: () => Promise<unknown>,
+    cwd?: string,
+): Promise<void> {
+    const options = { cwd, env: stack.environment, detached: true, stdio: "ignore" } as const;
     const child = spawn(`${CLI_BIN}/etcd-cluster`, ["-n", stack.namespace, ...words.split(" ")], options);
     await waitFor("the moment to kill", moment, { limit: 900 }).finally(() => process.kill(-child.pid!, "SIGKILL"));
     await once(child, "exit");

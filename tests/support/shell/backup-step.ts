@@ -47,6 +47,7 @@ export function step(script: string, facts: Record<string, string> = {}): Shell 
         TERMINATION_LOG: path.join(shell.folder, "verdict"),
         POD_UID: UID,
         DESTINATION: "store:bucket",
+        ...(script === "backup/place" && { SOURCE: "backup:latest", QUOTA_BYTES: String(2 ** 30) }),
         ...keepVariables(),
     });
 }

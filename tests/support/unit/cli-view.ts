@@ -30,7 +30,6 @@ export function member(ordinal: number, report: Partial<PodReport> = {}, raftInd
         hasData: true,
         isJoining: false,
         freeBytes: 1e9,
-        backupSpaceBytes: 1e9,
         time: 1000,
         ...report,
     };
@@ -71,6 +70,7 @@ export function view(members: Member[], more: Partial<View> = {}): View {
 export const SUPPORTED = [
     { kind: "ConfigMap", metadata: { name: "db-recovery", resourceVersion: "7" } },
     { kind: "Job", metadata: { name: "db-restore-template" } },
+    { kind: "Job", metadata: { name: "db-replay-template" } },
 ];
 
 /** Its pod is Ready, but kubectl exec fails. */

@@ -32,10 +32,7 @@ const mountsOf = (container: any) => container.volumeMounts.map(({ name }: any) 
 describe("the restore Job", () => {
     const args: EtcdClusterArgs = { ...TO_S3, recoverFrom: 2, recoverSnapshot: "backup:latest" };
     const options = optionsOf(args);
-    const job = restoreJob(options, "token", {
-        backupName: "latest",
-        request: "2 nonce file",
-    }) as any;
+    const job = restoreJob(options, "token", "2 nonce file") as any;
     const { spec } = job.spec.template;
 
     it("gives the store's credentials, the root password and the API token to three different containers", () => {
@@ -45,10 +42,39 @@ describe("the restore Job", () => {
                 .filter((each) => mountsOf(each).includes(volume))
                 .map(({ name }) => name);
         assert.deepEqual(["store", "root-password", "account"].map(mounting), [
-            ["fetch"],
+            ["courier"],
             ["prepare-backup"],
             ["place"],
         ]);
+    });
+
+    const podFor = (more: EtcdClusterArgs) => (restoreJob(optionsOf(more), "token", "0 n f") as any).spec.template.spec;
+
+    it("needs only the members' images for a file, and no store", () => {
+        for (const more of [{}, TO_VOLUME]) {
+            const { initContainers, containers, volumes } = podFor({ ...more, recoverSnapshot: "snapshot.db" });
+            const { images, toolboxImage } = optionsOf({});
+            const used = new Set([...initContainers, ...containers].map(({ image }) => image));
+            assert.deepEqual(used, new Set([toolboxImage, images.kubectl, images.etcd]));
+            assert.ok(!volumes.some(({ persistentVolumeClaim }: any) => persistentVolumeClaim));
+        }
+    });
+
+    it("reads recoverStore in a container of its own, and mounts its volume read-only", () => {
+        const recoverStore = { volume: "theirs", name: "production", encryptionKeySecret: "their-key" };
+        const { containers, volumes } = podFor({ ...args, recoverStore });
+        const source = containers.find(({ name }: any) => name === "source-courier");
+        const values = (name: string) =>
+            source.env.filter((each: any) => each.name === name).map(({ value }: any) => value);
+        assert.deepEqual(["SET_NAME", "STORE", "DESTINATION"].map(values), [["production"], ["source"], ["/backup"]]);
+        assert.deepEqual(
+            mountsOf(source).filter((name) => /store|backup/.test(name)),
+            ["source-backup-key", "source-backup"],
+        );
+        assert.deepEqual(volumes.find(({ name }: any) => name === "source-backup").persistentVolumeClaim, {
+            claimName: "theirs",
+            readOnly: true,
+        });
     });
 
     it("may exec into, delete and resize only the target member, and end only its own Job", () => {
@@ -60,6 +86,7 @@ describe("the restore Job", () => {
         assert.deepEqual(
             privileged.map(({ resources, resourceNames }: any) => [...resources, ...resourceNames]),
             [
+                ["configmaps", "infra-etcd-cluster-formation"],
                 ["pods/exec", "infra-etcd-cluster-2"],
                 ["pods", "infra-etcd-cluster-2"],
                 ["persistentvolumeclaims", "datadir-infra-etcd-cluster-2"],
@@ -201,7 +228,7 @@ describe("scheduled backups", () => {
 
     it("are admitted by the NetworkPolicy and selected by no Service", () => {
         const rules = (args: EtcdClusterArgs) => (networkPolicy(optionsOf(args)) as any).spec.ingress;
-        assert.equal(rules(TO_S3).length, rules({}).length + 1);
+        assert.deepEqual(rules({}), rules(TO_S3), "a stack without backups restores files");
         const { labels } = cronJob(TO_S3).spec.jobTemplate.spec.template.metadata;
         const expected = { "k8s-app": "infra-etcd-cluster", app: "etcd-backup" };
         assert.deepEqual({ ...labels, ...expected }, labels);

@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { EtcdClusterArgs } from "../../../components";
 import { backupLocation } from "../../../components/etcd-cluster/resources/backup";
 import { storeEnvironment } from "../../../components/etcd-cluster/resources/backup/store";
-import { requestedBackup } from "../../../components/etcd-cluster/settings/formats/recovery-points";
+import { storeSource } from "../../../components/etcd-cluster/settings/formats/recovery-points";
 import { problemsOf } from "../../../components/etcd-cluster/settings/validation/validate";
 import { formatProblems } from "../../../components/etcd-cluster/settings/values/problem";
 import { clusterArgs } from "../../../stacks/config";
@@ -155,9 +155,9 @@ describe("the restore settings", () => {
 
     it("select a backup by the name of any of its files", () => {
         for (const extension of ["", ".json", ".db", ".db.gz", ".db.enc", ".db.gz.enc"]) {
-            assert.equal(requestedBackup(`backup:${BACKUP_NAME}${extension}`), BACKUP_NAME);
+            assert.equal(storeSource(`backup:${BACKUP_NAME}${extension}`), `backup:${BACKUP_NAME}`);
         }
-        assert.equal(requestedBackup(`backup:${BACKUP_NAME}.enc.gz`), undefined);
+        assert.equal(storeSource(`backup:${BACKUP_NAME}.enc.gz`), undefined);
     });
 
     it("select a backup by every spelling of a time that selects a point, and by no day that does not exist", () => {
@@ -167,25 +167,34 @@ describe("the restore settings", () => {
             "2027-01-06T00:00:00+0100",
             "2027-01-06T00:00+01:00",
         ]) {
-            assert.equal(requestedBackup(`backup:${time}`), "20270105T230000Z", time);
+            assert.equal(storeSource(`backup:${time}`), "backup:2027-01-05T23:00:00.000Z", time);
         }
-        assert.equal(requestedBackup("backup:2027-02-30T00:00Z"), undefined);
+        assert.equal(storeSource("backup:2027-02-30T00:00Z"), undefined);
     });
 
     it("accept confirmRollback only as a backup's name and a cluster ID", () => {
         assert.deepEqual(messages(rollback), []);
         assert.match(
             messages({ ...rollback, confirmRollback: "yes" }).join("\n"),
-            /^confirmRollback is "yes"; allowed: BACKUP-NAME@CLUSTER-ID, as pulumi up prints it[^\n]*$/,
+            /^confirmRollback is "yes"; allowed: SOURCE@CLUSTER-ID, as pulumi up prints it[^\n]*$/,
         );
     });
 
-    it("accept confirmRollback only while recoverSnapshot names a backup", () => {
-        for (const other of [{ recoverSnapshot: "file.db" }, { recoverSnapshot: undefined, recoverFrom: undefined }]) {
-            assert.match(
-                messages({ ...rollback, ...other }).join("\n"),
-                /^confirmRollback is [^\n]* or run pulumi config rm confirmRollback\.$/,
-            );
-        }
+    it("accept confirmRollback only beside recoverSnapshot, which may name a file", () => {
+        const file = { recoverSnapshot: "snapshot.db", confirmRollback: "file-0123456789abcdef@a1" };
+        assert.deepEqual(messages({ ...rollback, ...file }), []);
+        assert.match(
+            messages({ ...rollback, recoverSnapshot: undefined }).join("\n"),
+            /^confirmRollback is [^\n]* or run pulumi config rm confirmRollback\.$/,
+        );
+    });
+
+    it("accept a backup from recoverStore alone, and report every problem of that store under its own key", () => {
+        assert.deepEqual(messages({ recoverSnapshot: "backup:latest", recoverStore: { volume: "theirs" } }), []);
+        const recoverStore = { name: "Not a name", s3: { bucket: "theirs" }, schedule: "@daily" };
+        assert.deepEqual(
+            messages({ recoverStore } as never).map((message) => message.split(" ")[0]),
+            ["recoverStore.schedule", "recoverStore.name", "recoverStore.s3.region"],
+        );
     });
 });

@@ -10,7 +10,7 @@ import { planReplacement } from "../../../cli/features/member/plan";
 import { planReclaim } from "../../../cli/features/reclaim/plan";
 import { planRecovery } from "../../../cli/features/recover/plan";
 import { planRestart } from "../../../cli/features/restart/plan";
-import { planRestore } from "../../../cli/features/restore/plan";
+import { checkRestore } from "../../../cli/features/restore/plan";
 import { createProgram } from "../../../cli/program";
 import { awaitsCleanup, resumable } from "../../../cli/recovery/plan";
 import { POD_CODES, type ClusterState } from "../../../components/etcd-cluster/for-cli";
@@ -42,9 +42,8 @@ const having = (kind: string, name: string, rest: object) => (reading: View) =>
 
 const REQUEST = {
     request: "0 n backup-n.db",
-    purpose: "restore archive:2 hours ago",
+    purpose: "restore backup:-7200000",
     backup: "p1",
-    replays: "yes",
     expires: "900",
 };
 
@@ -103,7 +102,7 @@ function plan(reading: View, line: string): string {
         replace: () => planReplacement(reading, argument),
         reclaim: () => planReclaim(reading),
         recover: () => planRecovery(reading, options),
-        restore: () => planRestore(reading, { name: "b", text: "b", isFile: argument === "FILE" }, options),
+        restore: () => checkRestore(reading, { given: argument, isFile: argument === "FILE" }, options),
     };
     planners[parsed.name()]?.();
     return parsed.name();
@@ -309,7 +308,7 @@ describe("the doctor", () => {
         const { problem, next } = first(swept);
         assert.match(problem, /do not exist: db-backup-list, db-safety-template\.$/);
         assert.match(next, /^pulumi up --refresh/);
-        assert.throws(() => planRestore(swept, { name: "", text: "", isFile: false }, {}), { why: problem, next });
+        assert.throws(() => checkRestore(swept, { given: "backup:latest", isFile: false }, {}), { why: problem, next });
         assert.equal(first(supported([reporting("wait-quorum", 0)], { objects })).next, next);
     });
 
@@ -352,8 +351,8 @@ describe("an interrupted restore", () => {
 
     it("is continued by the name of its point", () => {
         const reading = interrupted({ "recovery-begun": REQUEST.request });
-        assert.match(first(reading).next, /^etcd-cluster restore --to p1 --context/);
-        assert.ok(resumable(reading, "restore archive:p1", {}));
+        assert.match(first(reading).next, /^etcd-cluster restore backup:p1 --context/);
+        assert.ok(resumable(reading, "restore backup:p1", {}));
     });
 
     function killedAfterRestoring(purpose: string, members = [0, 1, 2].map((n) => member(n))): View {
@@ -363,7 +362,7 @@ describe("an interrupted restore", () => {
     }
 
     it("is continued after it has replaced the data, if its source always means the same data", () => {
-        for (const source of ["backup:b1", "backup:2026-11-27T03:00:00Z", "archive:p1", "archive:1234", "0a1b2c"]) {
+        for (const source of ["backup:b1", "backup:2026-11-27T03:00:00Z", "backup:1234", "0a1b2c"]) {
             const reading = killedAfterRestoring(`restore ${source}`);
             assert.ok(resumable(reading, `restore ${source}`, {}), source);
             assert.equal(resumable(reading, "restore backup:another", {}), undefined);
@@ -373,7 +372,7 @@ describe("an interrupted restore", () => {
     });
 
     it("is continued by a source that moves on only until the members have rejoined", () => {
-        for (const purpose of ["backup:latest", "archive:latest", "archive:10m"].map((each) => `restore ${each}`)) {
+        for (const purpose of ["backup:latest", "backup:-600000"].map((each) => `restore ${each}`)) {
             assert.equal(resumable(killedAfterRestoring(purpose), purpose, {}), undefined);
             const rejoining = killedAfterRestoring(purpose, [member(0), reporting("starting", 1)]);
             rejoining.membership!.members.pop();
@@ -447,8 +446,11 @@ describe("the value in the advice for a setting", () => {
         ));
 
     it("is the file of a pending restore", () => {
-        const data = { request: "0 n snapshot.db", purpose: "restore 0a1b", file: "/my files/s.db", "valid-for": "7" };
-        const pending = having("ConfigMap", "db-recovery-command", { data });
+        const data = { ...REQUEST, backup: "file-0a1b", file: "/my files/s.db", "valid-for": "7" };
+        const pending = (reading: View) =>
+            having("ConfigMap", "db-recovery-command", { data })(
+                Object.assign(reading, { state: { "recovery-begun": data.request } }),
+            );
         assert.match(next("starting", pending), /^etcd-cluster restore '\/my files\/s.db' /);
     });
 });

@@ -10,7 +10,6 @@ import { planReplacement } from "../../../cli/features/member/plan";
 import { planReclaim } from "../../../cli/features/reclaim/plan";
 import { planRecovery } from "../../../cli/features/recover/plan";
 import { planRestart } from "../../../cli/features/restart/plan";
-import { planRestore } from "../../../cli/features/restore/plan";
 import { buildStatus } from "../../../cli/features/status/status";
 import { planContinuation, resumable } from "../../../cli/recovery/plan";
 import { Refusal, UsageError } from "../../../cli/terminal/errors";
@@ -26,8 +25,8 @@ import {
     view,
     type Kind,
 } from "../../support/unit/cli-view";
+import { restorePlan } from "../../support/unit/restore-plan";
 
-const BACKUP = { name: "b1", text: "the backup b1", isFile: false };
 const healthy = () => [0, 1, 2].map((n) => member(n));
 
 describe("any plan", () => {
@@ -64,7 +63,7 @@ describe("any plan", () => {
                 replace: () => planReplacement(reading, target ?? 0),
                 reclaim: () => planReclaim(reading),
                 recover: () => planRecovery(reading, { member: target, replace }),
-                restore: () => planRestore(reading, BACKUP, { member: target, replace }),
+                restore: () => restorePlan(reading, { member: target, replace }),
             };
             for (const [command, planner] of Object.entries(planners)) {
                 let plan: Plan;
@@ -130,7 +129,7 @@ describe("Ready members that cannot be asked", () => {
             ["cannot-see"],
         );
         assert.equal(buildStatus(blind).quorum, "unknown");
-        assert.throws(() => planRestore(blind, BACKUP, { replace: [0, 1, 2] }), /Cannot see the members/);
+        assert.throws(() => restorePlan(blind, { replace: [0, 1, 2] }), /Cannot see the members/);
         assert.throws(() => planRecovery(blind, {}), /Cannot see the members/);
         assert.throws(() => planReplacement(blind, 0), /Cannot see the members/);
     });
@@ -142,7 +141,7 @@ describe("Ready members that cannot be asked", () => {
         ));
 
     it("can be replaced once Kubernetes has noticed that their nodes are dead", () => {
-        const { steps } = planRestore(supported([0, 1, 2].map(silent)), BACKUP, { replace: [0, 1, 2] });
+        const { steps } = restorePlan(supported([0, 1, 2].map(silent)), { replace: [0, 1, 2] });
         assert.deepEqual(
             steps.map(({ action, member: name }) => `${action} ${name}`),
             ["delete-volume db-0", "restore db-0", "delete-volume db-1", "delete-volume db-2"],
@@ -208,7 +207,7 @@ describe("kept volumes without a quorum", () => {
     });
 
     it("are not offered for a recovery by the plan of a restore if they come from another namespace", () => {
-        const plan = (reading: View) => planRestore(reading, BACKUP, {}).text.join();
+        const plan = (reading: View) => restorePlan(reading).text.join();
         assert.match(plan(supported([copy(0), member(1, LEADERLESS)])), /db-1 still has data.*etcd-cluster recover/);
         copies.forEach((reading) => assert.doesNotMatch(plan(reading), /etcd-cluster recover/));
     });
@@ -231,7 +230,7 @@ describe("a member that does not answer while there is no quorum", () => {
     });
 
     it("is named in the plan of a restore", () =>
-        assert.match(planRestore(reading, BACKUP, {}).text.join(), /Newer writes may be on db-0/));
+        assert.match(restorePlan(reading).text.join(), /Newer writes may be on db-0/));
 });
 
 describe("an earlier request", () => {
@@ -266,7 +265,7 @@ describe("an earlier request", () => {
             ["a restore of old", "request-pending"],
         );
         assert.throws(() => planRestart(reading, 1), /a recovery or restore is under way/);
-        assert.match(planRestore(reading, BACKUP, {}).text.join(), /cancels this request: a restore of old/);
+        assert.throws(() => restorePlan(reading), /follow it: etcd-cluster restore backup:old .*\nTo stop it: kubectl/);
     });
 
     it("does not stand in for a new restore once it has finished", () =>

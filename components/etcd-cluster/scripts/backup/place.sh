@@ -107,7 +107,7 @@ check_updates() {
 measure_room() {
     if ! kube_read_statefulset || ! pvc_read_sizes "$MEMBER" || ! target_describe; then
         ROOM_KB=''
-    elif [ -n "$STS_SIZE" ] && [ -n "$(pvc_smaller_than capacity "$STS_SIZE" <"$SCRATCH_DIR/sizes.$$")" ]; then
+    elif [ -n "${STS_SIZE:-}" ] && [ -n "$(pvc_smaller_than capacity "$STS_SIZE" <"$SCRATCH_DIR/sizes.$$")" ]; then
         ROOM_KB=''
     fi
 }
@@ -378,7 +378,7 @@ abandon() {
 
 # check_logins: lets prepare.sh log in to the restored cluster, and records that etcd has this stack's users.
 check_logins() {
-    UNTOUCHED='The data is restored. etcd-cluster doctor shows the next step'
+    UNTOUCHED='The data is restored'
     facts_set doing 'checking the logins'
     facts_set restored "$(pod_client_url "$MEMBER")"
     await_containers checked 'checking the logins'

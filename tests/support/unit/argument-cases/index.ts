@@ -31,7 +31,7 @@ export const CASES = Object.fromEntries(
 
 /** The released defaults, pinned: a change here is a change for every stack that does not set the key. */
 export const DEFAULTS: Partial<EtcdOptions> = {
-    layout: { memberServices: false, clients: [], backup: undefined, monitoring: false },
+    layout: { memberServices: false, clients: [], backup: undefined, recoverStore: undefined, monitoring: false },
     replicas: 3,
     name: "infra-etcd-cluster",
     namespace: "default",
