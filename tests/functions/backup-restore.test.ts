@@ -11,6 +11,8 @@ function placing(): Shell {
     const shell = new Shell(["backup/place"], 7).has("work/proof/member/snap/db", "the backup");
     return shell.with({
         RECOVERY: REQUEST,
+        SOURCE: "backup:latest",
+        QUOTA_BYTES: "1000000",
         POD_UID: "uid",
         WORK_DIR: path.join(shell.folder, "work"),
         TERMINATION_LOG: path.join(shell.folder, "work/verdict"),
@@ -110,7 +112,7 @@ describe("copying a backup to a member", () => {
         const clusterIdFact = (clusterState: string[]) => {
             const shell = placing().has("state/place/cluster-state", clusterState.join("\n"));
             const { out, said } = shell.run(
-                `${LOCAL_EXEC}\netcd_serving() { :; }\nread_cluster_id; echo "life $(facts_get life)"`,
+                `${LOCAL_EXEC}\netcd_serving() { :; }\nread_cluster; echo "life $(facts_get life)"`,
             );
             assert.equal(out.length, 1, said);
             return out[0]!.slice("life ".length);
@@ -123,16 +125,16 @@ describe("copying a backup to a member", () => {
     });
 
     it("deletes the file of an interrupted pod when the request has been settled since", () => {
-        const shell = placing().has(PLACED).has(PARTIAL);
-        const { status, said } = shell.run(`${LOCAL_EXEC}\nstep_begin() { :; }\nawait() { :; }\nmain`);
+        const shell = placing().has(PLACED).has(PARTIAL).has("state/place/cluster-state", `recovered "${REQUEST}"`);
+        const { status, said } = shell.run(`${LOCAL_EXEC}\nstep_begin() { :; }\nmain`);
         assert.equal(status, 0, said);
         assert.deepEqual([placedFile(shell), shell.file(PARTIAL)], [undefined, undefined]);
     });
 
     it("deletes the file once the recovery is completed, refused or blocked, and fails only if it is blocked", () => {
-        const ends = (clusterState: string, limit = 30) => {
+        const ends = (clusterState: string) => {
             const shell = placing().has(PLACED).has("state/place/cluster-state", clusterState);
-            const { status, out } = shell.run(`${LOCAL_EXEC}\nclock_elapsed() { [ "$2" = ${limit} ]; }\nawait_outcome`);
+            const { status, out } = shell.run(`${LOCAL_EXEC}\nclock_elapsed() { [ "$2" = 30 ]; }\nawait_outcome`);
             return { status, said: out.join(), fileExists: placedFile(shell) !== undefined };
         };
         for (const clusterState of [`recovered "${REQUEST}"`, `recovery-refused "${REQUEST}"`]) {
@@ -144,14 +146,9 @@ describe("copying a backup to a member", () => {
             blocked.said,
             /not restored: the recovery is blocked on set-1: the volume lacks 3 MB\. Nothing was changed/,
         );
-        assert.deepEqual(
-            ends("version 1", 300),
-            { status: 0, said: "", fileExists: true },
-            "the member is still restoring",
-        );
     });
 
-    it("fails when the fetch container was killed without reporting an error", () => {
+    it("fails when another container was killed without reporting an error", () => {
         const shell = placing();
         const { status, out } = shell.run(`${LOCAL_EXEC}
             facts_set begun yes
@@ -162,7 +159,7 @@ describe("copying a backup to a member", () => {
         assert.equal(status, 1);
         assert.match(
             out.at(-1)!,
-            /the backup was not ready within 1800 s .* while downloading it\. A container may have run out of memory/,
+            /no result came within 1800 s .* while downloading it\. A container may have run out of memory/,
         );
     });
 

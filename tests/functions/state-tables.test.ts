@@ -177,7 +177,8 @@ describe("the names that outlive a release", () => {
         assertPinned(
             volumeFiles,
             `default.etcd identity inherited ordinal member-id cluster-id epoch held formation-nonce formed unlaunched joining repairs
-            set-aside life unnoted newer-life recovering forced restoring incoming backup-NONCE.db restored.part restored write-proof namespace`,
+            set-aside life unnoted newer-life recovering forced restoring incoming backup-NONCE.db restored.part restored write-proof namespace
+            snapshot.db`,
         );
     });
 
@@ -185,7 +186,7 @@ describe("the names that outlive a release", () => {
         assertPinned(
             captures(ALL_CODE, /\bevent_emit\w* (?:Normal|Warning) (\w+)/g),
             `Progress Waiting Failed Unprotected Restoring BackupProven BackupFailed DefragmentationFailed
-            SafetyBackup WritesStopped`,
+            SafetyBackup WritesStopped Plan`,
         );
     });
 

@@ -9,7 +9,7 @@ const REQUEST = "0 new backup-new.db";
 const JOB = { kind: "Job", metadata: { name: "db-restore-now", annotations: { "etcd-cluster/request": REQUEST } } };
 
 export const POINT = {
-    ...{ name: "b1", revision: 40, time: 400_000, cluster: "db", clusterId: "c1" },
+    ...{ kind: "backup" as const, name: "b1", revision: 40, time: 400_000, cluster: "db", clusterId: "c1" },
     ...{ namespace: "infra", stack: "etcd/prod", isOwn: true },
 };
 

@@ -10,7 +10,7 @@ import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
 import { createRequest, type Request } from "../../../cli/cluster/recovery-request";
 import type { View } from "../../../cli/cluster/view";
-import { startRestoreJob } from "../../../cli/recovery/restore-job";
+import { createSafetyJob, startRestoreJob } from "../../../cli/recovery/restore-job";
 import { member, view } from "../../support/unit/cli-view";
 import { registerCluster } from "../../support/unit/component";
 
@@ -53,7 +53,8 @@ describe("an object that the command creates", () => {
     it("has commonLabels and commonAnnotations, but no annotation that belongs to its template", async () => {
         const request = { request: "0 nonce", backup: "latest", confirmation: "confirmed" } as Request;
         await createRequest(reading, request);
-        await startRestoreJob(reading, request);
+        await startRestoreJob(reading, "db-replay-template", { RECOVERY: "0 nonce", SOURCE: "", SOURCE_USERS: "no" });
+        await createSafetyJob({ ...reading, objects: [...reading.objects, created[1]!] }, request);
         await (await startReader(reading.cluster)).stop();
         await createNamespace(reading.cluster, SETTINGS);
         assert.deepEqual(

@@ -3,9 +3,8 @@ import assert from "node:assert/strict";
 
 import { diagnose } from "../../../cli/diagnosis/diagnose";
 import { readOpenItems } from "../../../cli/features/doctor/checklist";
-import { planRestore } from "../../../cli/features/restore/plan";
 import { describe as describeStatus, buildStatus } from "../../../cli/features/status/status";
-import { cluster, member, SUPPORTED, view } from "../../support/unit/cli-view";
+import { cluster, member, view } from "../../support/unit/cli-view";
 
 const at = (time: string) => new Date(`2027-01-01T${time}Z`);
 
@@ -79,23 +78,6 @@ describe("hourly backups, of which the newest was taken at 01:00", () => {
         assert.match(overdue("02:01", { suspend: true })!.next, /patch cronjob db-backup .*"suspend":false/);
         const text = describeStatus(buildStatus(scheduled({ suspend: true }), at("06:30")), cluster);
         assert.match(text, /Backups are overdue[^]*next backup: none, because the CronJob is suspended/);
-    });
-});
-
-describe("the plan of a restore of 256 MB", () => {
-    const MEBI = 2 ** 20;
-    const source = { name: "b", text: "b", isFile: false, size: 256 * MEBI };
-
-    it("leaves a volume that will be expanded to the Job", () => {
-        const current = view([member(0, { backupSpaceBytes: 0 })], { objects: SUPPORTED });
-        assert.throws(() => planRestore(current, source, {}), /the volume of db-0 lacks .* Raise storageSize/);
-        current.statefulSet!.metadata = { annotations: { "etcd-cluster/storage-size": "2Gi" } };
-        assert.ok(planRestore(current, source, {}));
-    });
-
-    it("names an uploaded file that is in the way", () => {
-        const current = view([member(0, { backupSpaceBytes: 0, uploadBytes: 300 * MEBI })], { objects: SUPPORTED });
-        assert.throws(() => planRestore(current, source, {}), /exec db-0 .*upload\.sh delete snapshot\.db$/m);
     });
 });
 

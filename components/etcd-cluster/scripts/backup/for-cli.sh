@@ -18,15 +18,15 @@ main() {
         exit 1
     fi
     case $2 in
-        status) print_status ;;
+        status) print_facts ;;
         receive) receive_file ;;
         saved) facts_set saved yes ;;
         *) exit 2 ;;
     esac
 }
 
-# print_status: prints the published facts, and records that the command still runs.
-print_status() {
+# print_facts: prints the published facts, and records that the command still runs.
+print_facts() {
     file_write "$WORK_DIR/attended" "$(clock_now)"
     if [ -e "$WORK_DIR/facts" ]; then awk -v keys=" $PUBLISHED " 'index(keys, " " $1 " ")' "$WORK_DIR/facts"; fi
     echo 'end yes'
