@@ -47,22 +47,17 @@ describe("a restore from the archive", () => {
             await site.assertRefused("latest", /latest writes cannot be restored.*key of fingerprint/);
         }));
 
-    it("needs a confirmation for a serving cluster, which pins the latest write", () =>
+    it("takes the confirmed point, although latest has advanced", () =>
         Site.with({}, async (site) => {
             const archiver = site.archiver();
             await archiver.caughtUp();
             const revision = await site.members.put("a", "1");
             await archiver.caughtUp();
-            const life = `life ${site.files()[0]!.split("/")[0]}\n`;
-            const { text, snapshot } = await site.replay("latest", `${life}confirmation none\n`);
-            assert.equal(snapshot, undefined);
+            const { facts } = await site.replay("backup:latest");
             await site.members.put("a", "2");
             await archiver.caughtUp();
-            const confirmed = await site.replay(
-                "latest",
-                `${life}confirmation ${/confirmRollback (\S+)'/.exec(text)![1]}\n`,
-            );
-            assert.match(confirmed.text, new RegExp(`, revision ${revision} at`));
+            const confirmed = await site.replay("backup:latest", `selector ${facts.name}\nlife none\n`);
+            assert.deepEqual([confirmed.facts.name, confirmed.facts.revision], [facts.name, String(revision)]);
         }));
 
     it("keeps short leases during the replay, lets them expire afterwards, and brings no ended lease back", () =>
@@ -100,11 +95,11 @@ describe("a restore from the archive", () => {
             await waitFor("a second base", () => site.files(/^[^/]+\/[^/]+\.json$/).length === 2, { limit: 60 });
             assert.deepEqual(await usersAt(before), [["root"], undefined]);
             assert.deepEqual(await usersAt(after), [["root"], "lacks these changes: user orders was added"]);
-            const [{ warning }] = await archiver.query(["resolve", String(after), "none"]);
+            const [{ warning }] = await archiver.query(["resolve", `archive:${after}`, "none"]);
             assert.match(warning, /lacks these changes: user orders was added/);
             assert.deepEqual(await usersAt("latest"), [["orders", "root"], undefined]);
             fs.writeFileSync(site.fileOf(site.files(/logins/)[0]!), "damaged");
-            const [unknown] = await archiver.query(["resolve", String(after), "none"]);
+            const [unknown] = await archiver.query(["resolve", `archive:${after}`, "none"]);
             assert.match(unknown.warning, /lacks these changes: unknown ones/);
             fs.writeFileSync(site.fileOf(site.files(/\.db$/).at(-1)!), "damaged");
             assert.deepEqual(await usersAt("latest"), [["root"], "lacks these changes: user orders was added"]);
@@ -135,13 +130,17 @@ describe("a restore from the archive", () => {
             await sleep(1000);
             const time = now();
             await archiver.caughtUp();
-            const [point] = await archiver.query(["resolve", time, "none"]);
+            const [point] = await archiver.query(["resolve", `archive:${time}`, "none"]);
             assert.deepEqual([point.revision, point.time], [revision, Date.parse(time)]);
-            const [relative] = await archiver.query(["resolve", String(Date.parse(time) - Date.now() - 500), "none"]);
+            const [relative] = await archiver.query([
+                "resolve",
+                `archive:${Date.parse(time) - Date.now() - 500}`,
+                "none",
+            ]);
             assert.ok(relative.revision === revision && relative.time > Date.parse(time) - 500);
             assert.deepEqual(await valuesAt(site, point.name), { a: "1" });
             const future = new Date(Date.now() + 60_000).toISOString();
-            assert.match((await archiver.run(["resolve", future, "none"])).stderr, /outside the windows/);
+            assert.match((await archiver.run(["resolve", `archive:${future}`, "none"])).stderr, /outside the windows/);
         }));
 
     it("says that users changed while the archiver was down, and refuses a time in a gap in which they did", () =>
@@ -159,7 +158,7 @@ describe("a restore from the archive", () => {
             };
             const [unseen, second] = await downtime(site.archiver(), "orders");
             await waitFor("a second base", () => site.files(/^[^/]+\/[^/]+\.json$/).length === 2, { limit: 120 });
-            const [{ warning }] = await second.query(["resolve", unseen, "none"]);
+            const [{ warning }] = await second.query(["resolve", `archive:${unseen}`, "none"]);
             assert.match(warning, /not watching, and are not included: user orders was added/);
             const [inGap, third] = await downtime(second, "billing", async () => {
                 await members.put("a", "1");
@@ -186,7 +185,8 @@ describe("a restore from the archive", () => {
                 site.store.put(path.join(site.members.name, name), content);
 
             await upload(second!.path, bytes.subarray(1));
-            await site.assertRefused("latest", /is damaged/);
+            const [preceding] = await site.assertRefused("backup:latest", /is damaged.*The preceding good point/);
+            assert.deepEqual(await valuesAt(site, preceding!), { a: "1" });
 
             fs.rmSync(file);
             const [nearest] = await site.assertRefused("latest", /a segment or a base is missing/);
@@ -296,10 +296,10 @@ describe("a restore from the archive", () => {
             await site.members.put("a", "new");
             await archiver.caughtUp();
             assert.equal((await archiver.query(["windows"])).length, 2);
-            const names = await site.assertRefused("latest", /another cluster ID/);
+            const names = await site.assertRefused("latest", /several clusters named/);
             assert.deepEqual(await Promise.all(names.map((name) => valuesAt(site, name))), [
-                { a: "discarded" },
                 { a: "new" },
+                { a: "discarded" },
             ]);
         }));
 });

@@ -127,8 +127,8 @@ describe("reading continuous backups", function () {
                 );
                 await measure(day, small, [["windows"]]);
                 const questions = {
-                    "backup list": [["list"], ["windows"]],
-                    "restore --to TIME --dry-run": [["resolve", time, "b2"]],
+                    "backup list": [["backups", "newest", "b2"], ["windows"]],
+                    "restore --to TIME --dry-run": [["resolve", `archive:${time}`, "b2"]],
                     "history --since 1h": [["history", btoa("a"), "b2", String(end - HOUR)]],
                 };
                 for (const [name, commands] of Object.entries(questions)) {
@@ -178,11 +178,6 @@ async function measure(site: Site, pod: Pod, commands: string[][]): Promise<Cost
     pod.env.NODE_OPTIONS = `--require=${hook}`;
     let requests = 0;
     site.store.intercept = () => void requests++;
-    const env = { ...pod.env, ...site.store.env, SECRETS_DIR: site.storeSecrets, BASES: "newest" };
-    const run = (command: string[]) =>
-        command[0] === "list"
-            ? must([`${site.members.bin}/sh`, `${SCRIPTS}/backup/list.sh`], { env })
-            : pod.query(command);
-    const s = await secondsFor(() => Promise.all(commands.map(run)));
+    const s = await secondsFor(() => Promise.all(commands.map((command) => pod.query(command))));
     return { s, requests, MiB: Number(/VmHWM:\s*(\d+)/.exec(fs.readFileSync(peak, "utf8"))![1]) / 1024 };
 }

@@ -31,18 +31,14 @@ describe("the backup store", () => {
         return names.map((name) => `some/where/${name}`);
     }
 
-    async function assertRestores(access: Access, backup: Backup): Promise<void> {
+    async function assertRestores(access: Access | undefined, backup: Backup): Promise<void> {
         const { file, verdict, fact } = await Backup.fetch(cluster, access, "latest");
         assert.ok(file, verdict);
         assert.ok(fact("backup").includes(backup.name), fact("backup"));
     }
 
-    /** Runs list.sh and returns its lines. */
-    async function list(access?: Access): Promise<string[]> {
-        const listing = await Backup.make(cluster, access, { RESULTS_NAME: "", JOB_NAME: "" });
-        assert.equal(await listing.run("list"), 0, listing.pod.said);
-        return listing.pod.said.split("\n").filter((line) => !line.startsWith("--- container ended"));
-    }
+    const list = async (access?: Access): Promise<string[]> =>
+        (await Backup.list(cluster, access)).map((each) => `${each.cluster}/${each.clusterId}/${each.name}`);
 
     before(async () => {
         cluster = await Cluster.ready({ replicas: 1 });
@@ -110,7 +106,7 @@ describe("the backup store", () => {
         const expired = await Backup.take(cluster, store, MULTIPART);
         const backup = await Backup.take(cluster, store, KEEP_ONE);
         assert.match(backup.verdict, /^proven: /);
-        const listed = (await list(store)).map((line) => line.split(" ")[1]);
+        const listed = await list(store);
         assert.deepEqual(listed, [`${backup.folder}/${backup.name}`]);
         const versions = await store.request("GET", `/${BUCKET}?versions=`);
         const keysOf = (tag: string) =>
@@ -231,18 +227,26 @@ describe("the backup store", () => {
             const [other, unverified] = [1, 2].map((day) => `other/abc/2025010${day}T000000Z-1-${randomUUID()}`);
             await store.putAll({ [`${other}.db`]: "x", [`${other}.json`]: '{"size":1}\n', [`${unverified}.db`]: "x" });
             const manifest = fs.readFileSync(store.file(backup.folder, `${backup.name}.json`), "utf8").trim();
-            assert.deepEqual(await list(store), [
-                `backup ${other} {"size":1}`,
-                `backup ${backup.folder}/${backup.name} ${manifest}`,
-            ]);
+            assert.deepEqual(
+                (await Backup.list(cluster, store)).map((each) => [each.cluster, each.name, each.manifest]),
+                [
+                    ["other", path.basename(other!), { size: 1 }],
+                    [cluster.set, backup.name, JSON.parse(manifest)],
+                ],
+            );
         });
 
-        it("when it is a volume", async () => {
+        it("and restored when it is a volume, of which other directories may be unreadable", async () => {
+            fs.mkdirSync(path.join(cluster.folder, "backup"), { recursive: true });
+            fs.mkdirSync(path.join(cluster.folder, "backup/lost+found"), { mode: 0 });
+            // Pods then lose root's right to read it.
+            fs.writeFileSync(path.join(cluster.folder, "file-modes"), "");
             assert.deepEqual(await list(), []);
             const backup = await Backup.make(cluster);
             assert.equal(await backup.all(["check", "save", "copy", "verify", "publish"]), undefined, backup.verdict);
-            const listed = (await list()).map((line) => line.split(" ")[1]);
+            const listed = await list();
             assert.deepEqual(listed, [`${backup.folder}/${backup.name}`]);
+            await assertRestores(undefined, backup);
         });
     });
 });

@@ -139,7 +139,10 @@ describe("a compressed and encrypted backup", () => {
         try {
             const { file, verdict } = await Backup.fetch(cluster, withKeys({ key: KEY }), "latest");
             assert.equal(file, undefined);
-            assert.match(verdict, /^read-back: \S+\.db\.gz\.enc is damaged: it cannot be decrypted \(.*authenticate/);
+            assert.match(
+                verdict,
+                /^choice: .* cannot be restored: \S+\.db\.gz\.enc is damaged: it cannot be decrypted \(.*authenticate/,
+            );
         } finally {
             await store.put(stored, whole);
         }
@@ -196,7 +199,7 @@ describe("a compressed and encrypted backup", () => {
 
         const { file, verdict, fact, restore } = await Backup.fetch(cluster, withKeys({ key: KEY }), "latest");
         assert.ok(file, verdict);
-        assert.match(fact("backup"), new RegExp(`/${old.name}, revision \\d+, \\d+ keys$`));
+        assert.match(fact("backup"), new RegExp(`^backup:${old.name}, revision \\d+ at .* \\(ID \\w+\\)$`));
         assert.equal(sha256(fs.readFileSync(file)), sha256(fs.readFileSync(store.file(old.folder, `${old.name}.db`))));
         await restore.prepareAndPlace("0 word backup-word.db");
     });

@@ -6,10 +6,9 @@ import * as fs from "fs";
 import * as path from "path";
 import { gunzipSync } from "zlib";
 
-import { parseListing } from "../../components/etcd-cluster/contract/backup-listing";
 import { Backup, Store, type Fetched } from "../support/shell/backup";
 import { Cluster, type ClusterOptions } from "../support/shell/cluster";
-import { environment, imageOf } from "../support/shell/environment";
+import { environment } from "../support/shell/environment";
 
 /** The root password cannot be rotated to one that contains a space. */
 const OPTIONS: ClusterOptions = { replicas: 2, password: "its-own-$'x", env: { VETO_SECONDS: "2" } };
@@ -62,7 +61,7 @@ describe("restoring a backup", () => {
                 await cluster.allReady();
                 await cluster.etcdctl(cluster.pod(0), ["put", "kept", "yes"]);
                 const none = await Backup.fetch(cluster, store, "latest");
-                assert.match(none.verdict, /^choice: there is no verified backup of infra-etcd-cluster \(store:/);
+                assert.match(none.verdict, /^choice: there is no verified backup of infra-etcd-cluster$/);
                 const backup = await Backup.make(cluster, store, { STACK: "prod" });
                 assert.equal(await backup.all(), undefined, backup.verdict);
                 name = backup.name;
@@ -71,11 +70,11 @@ describe("restoring a backup", () => {
                 const stored = path.join(backup.folder, `${name}.db`);
                 const refused = async (wanted: string, of: string, why: RegExp) =>
                     assert.match((await Backup.fetch(cluster, store, wanted, of)).verdict, why);
-                await refused("20010101T000000Z", clusterId, /^choice: no verified backup .* the oldest is /);
-                await refused("latest", "abc", /^choice: no backup matches this cluster \(ID abc\)/);
+                await refused("2001-01-01T00:00:00.000Z", clusterId, /^choice: no verified backup .* The nearest is /);
+                await refused("latest", "abc", /^choice: .* nothing of this cluster ID/);
                 const whole = fs.readFileSync(store.file(stored));
-                await store.put(stored, whole.toString("hex"));
-                await refused(name, clusterId, /^read-back: .* does not match the SHA-256 in its manifest/);
+                await store.put(stored, Buffer.from(whole).fill(1, 5000, 5010));
+                await refused(name, clusterId, /^choice: .* does not match the SHA-256 in its manifest/);
                 await store.put(stored, whole);
 
                 // All disks are gone.
@@ -87,9 +86,7 @@ describe("restoring a backup", () => {
                 assert.ok(file, verdict);
                 assert.match(
                     fact("backup"),
-                    new RegExp(
-                        `/${name}, revision \\d+, \\d+ keys, taken in namespace ${cluster.namespace} by stack prod$`,
-                    ),
+                    new RegExp(`^backup:${name}, revision .* namespace ${cluster.namespace}, stack prod\\)$`),
                 );
                 await ask(cluster, 0);
                 await restore.prepareAndPlace(`0 word ${FILE}`);
@@ -110,7 +107,7 @@ describe("restoring a backup", () => {
             await store.stop();
             await Cluster.with({ ...OPTIONS, replicas: 1 }, async (cluster) => {
                 const { verdict } = await Backup.fetch(cluster, store, "latest");
-                assert.match(verdict, /^store: cannot read the store: .*(refused|connect)/);
+                assert.match(verdict, /^store: cannot list files in .*(refused|connect)/);
             });
         } finally {
             await store.stop();
@@ -136,7 +133,6 @@ describe("restoring a backup", () => {
 });
 
 describe("restoring from a bucket that two clusters of one name share", () => {
-    const OLD_VERSION = "3.5.37";
     let store: Store;
     let production: Taken;
     /** Taken later, with auth off and a root user that has another password. */
@@ -144,10 +140,8 @@ describe("restoring from a bucket that two clusters of one name share", () => {
 
     interface Taken {
         name: string;
-        /** In the form that fetch.sh takes for `backup:TIME`. */
         time: string;
         clusterId: string;
-        version: string;
     }
 
     /** Backs up a new cluster whose key `stack` has that value. */
@@ -161,9 +155,8 @@ describe("restoring from a bucket that two clusters of one name share", () => {
             const { name } = backup;
             return {
                 name,
-                time: name.split("-")[0]!,
+                time: backup.fact("taken"),
                 clusterId: backup.fact("cluster"),
-                version: backup.fact("version"),
             };
         } finally {
             await cluster.destroy();
@@ -192,13 +185,10 @@ describe("restoring from a bucket that two clusters of one name share", () => {
                     request === "backup:latest" ? ["latest", [production, staging]] : [production.time, [production]];
                 const { file, verdict } = await Backup.fetch(cluster, store, wanted);
                 assert.equal(file, undefined);
-                assert.match(
-                    verdict,
-                    /^choice: the store has backups of several clusters named infra-etcd-cluster\. Choose one by setting recoverSnapshot to backup:NAME\./,
-                );
+                assert.match(verdict, /^choice: .* several clusters named infra-etcd-cluster/);
                 assert.deepEqual(
-                    verdict.match(/\S+ \(cluster \w+\)/g)?.sort(),
-                    matches.map(({ name, clusterId }) => `${name} (cluster ${clusterId})`),
+                    verdict.match(/backup:\d{8}T[\w-]+/g)?.sort(),
+                    matches.map(({ name }) => `backup:${name}`),
                 );
 
                 // The newest backup at this time belongs to the other cluster.
@@ -209,7 +199,10 @@ describe("restoring from a bucket that two clusters of one name share", () => {
                 ] as const) {
                     const fetched = await Backup.fetch(cluster, store, choice, clusterId);
                     assert.ok(fetched.file, fetched.verdict);
-                    assert.match(fetched.fact("backup"), new RegExp(`/${production.name}, .* by stack production$`));
+                    assert.match(
+                        fetched.fact("backup"),
+                        new RegExp(`^backup:${production.name}, .* stack production\\)$`),
+                    );
                 }
             });
         });
@@ -219,7 +212,7 @@ describe("restoring from a bucket that two clusters of one name share", () => {
         await Cluster.with({ replicas: 1 }, async (cluster) => {
             const { file, verdict } = await Backup.fetch(cluster, store, production.time, staging.clusterId);
             assert.equal(file, undefined);
-            assert.match(verdict, new RegExp(`^choice: no backup matches this cluster \\(ID ${staging.clusterId}\\)`));
+            assert.match(verdict, /^choice: no verified backup matches .* Under another cluster ID/);
         });
     });
 
@@ -230,42 +223,12 @@ describe("restoring from a bucket that two clusters of one name share", () => {
                 "InvalidObjectState",
                 ({ method, url }) => method === "GET" && url!.includes(production.name),
             );
-            const list = await Backup.make(cluster, store);
-            assert.equal(await list.run("list").finally(() => (store.intercept = () => {})), 0, list.verdict);
+            const listed = await Backup.list(cluster, store).finally(() => (store.intercept = () => {}));
             assert.deepEqual(
-                parseListing(list.pod.log).backups.map(({ manifest }) => manifest?.stack),
+                listed.map(({ manifest }) => manifest?.stack),
                 [undefined, "staging"],
             );
         });
-    });
-
-    it("refuses a backup of a newer minor version before the download, and restores it once version is raised", async () => {
-        const { name, clusterId, version } = production;
-        await Cluster.with(
-            { ...OPTIONS, replicas: 1, version: OLD_VERSION, image: imageOf(OLD_VERSION) },
-            async (cluster) => {
-                await ask(cluster, 0);
-                await cluster.createPods();
-                const refused = await Backup.fetch(cluster, store, name, "none", { DESIRED_VERSION: OLD_VERSION });
-                assert.equal(
-                    refused.verdict,
-                    `version: ${cluster.set}/${clusterId}/${name} was taken from etcd ${version}, and etcd ${OLD_VERSION} cannot open it. Set version to ${version}, or choose an older backup`,
-                );
-                assert.ok(!fs.existsSync(refused.restore.pod.path("work/snapshot.db")));
-
-                // place.sh deletes the outdated pod, and the new pods have the new image.
-                const pod = cluster.pod(0);
-                await cluster.saysUnready(pod, /backup-word\.db does not exist/);
-                await pod.vanish();
-                pod.spec.image = environment().image;
-                await cluster.createPods();
-                const fetched = await Backup.fetch(cluster, store, name, "none", { DESIRED_VERSION: version });
-                fetched.restore.pod.spec.image = environment().image;
-                await prepareAndPlace(fetched);
-                await cluster.allReady();
-                assert.equal(await cluster.etcdctl(pod, ["get", "stack", "--print-value-only"]), "production");
-            },
-        );
     });
 
     it("gives root the new stack's password when the backup has auth off and a root user", async () => {

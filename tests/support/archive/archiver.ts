@@ -157,7 +157,9 @@ export class Pod {
         const command = fs.existsSync(`${this.env.SCRIPTS_DIR}/backup/courier.sh`)
             ? ["courier.sh"]
             : ["archiver.sh", "courier"];
-        return this.spawn(command, { ...this.env, ...store.env, SECRETS_DIR: storeSecrets });
+        // A pod that only has a source store reads this site's.
+        const STORE = this.env.STORES === "source" ? "source" : "own";
+        return this.spawn(command, { ...this.env, ...store.env, STORE, SECRETS_DIR: storeSecrets });
     }
 
     private spawn([script, ...args]: string[], env: NodeJS.ProcessEnv): ChildProcess {

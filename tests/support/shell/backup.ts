@@ -9,19 +9,21 @@ import type { AddressInfo } from "net";
 import * as path from "path";
 import { promisify } from "util";
 
+import type { ListedBackup } from "../../../archiver/contract";
 import type { EtcdBackupS3 } from "../../../components";
+import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
 import { storeEnvironment } from "../../../components/etcd-cluster/resources/backup/store";
 import type { Plain } from "../../../components/etcd-cluster/util/unresolved";
 import { keepVariables } from "./backup-step";
 import type { Cluster } from "./cluster";
-import { environment } from "./environment";
+import { environment, imageWithProgram } from "./environment";
 import { TestCa } from "./tls";
 import type { FakePod } from "./pod";
 import { waitFor } from "./wait";
 
 export const STEPS = ["save", "copy", "verify", "publish"] as const;
-/** `fetch` and `prepare` are steps of a restore. `check` and `list` have pods of their own. */
-export type Step = (typeof STEPS)[number] | "fetch" | "prepare" | "check" | "list";
+/** `prepare` is a step of a restore. `check` has a pod of its own. */
+export type Step = (typeof STEPS)[number] | "prepare" | "check";
 
 export const BUCKET = "backups";
 
@@ -353,21 +355,42 @@ export class Backup {
     }
 
     /**
-     * Runs the restore Job's first container to completion. `life` is the fact about the cluster that backup/place.sh
+     * Runs the restore Job's source and courier to completion. `life` is the fact about the cluster that backup/place.sh
      * would write. The result's `file` is undefined if the fetch failed.
      */
     static async fetch(
         cluster: Cluster,
-        store: Access,
+        store: Access | undefined,
         wanted: string,
         life = "none",
         env: Record<string, string> = {},
     ): Promise<Fetched> {
-        const fetching = await Backup.make(cluster, store, { BACKUP_SELECTOR: wanted, ...env });
+        const fetching = await Backup.make(cluster, store, {
+            SOURCE: `backup:${wanted}`,
+            PROGRAM_ARGS: "restore",
+            ...env,
+        });
         fs.writeFileSync(fetching.pod.path("work/facts"), `life ${life}\n`);
-        const code = await fetching.run("fetch");
+        const code = await fetching.runProgram();
         const file = code === 0 ? fetching.pod.path("work/snapshot.db") : undefined;
-        return { file, verdict: fetching.verdict, fact: (key) => fetching.fact(key), restore: fetching };
+        const verdict = /^failed (.*)/m.exec(fetching.pod.file("work/facts"))?.[1] ?? fetching.pod.said;
+        return { file, verdict, fact: (key) => fetching.fact(key), restore: fetching };
+    }
+
+    /** Runs the query behind `backup list`. */
+    static async list(cluster: Cluster, store?: Access): Promise<ListedBackup[]> {
+        const listing = await Backup.make(cluster, store, { PROGRAM_ARGS: "backups all none" });
+        assert.equal(await listing.runProgram(), 0, listing.pod.said);
+        return (listing.pod.log.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line) as ListedBackup);
+    }
+
+    private async runProgram(): Promise<number | null> {
+        const { image } = this.pod.spec;
+        Object.assign(this.pod.spec, { image: imageWithProgram(bundle()["main.js"]!), script: "program.sh" });
+        await this.pod.create();
+        await waitFor("the archiver's program", () => !this.pod.running, { limit: 150, report: () => this.pod.said });
+        this.pod.spec.image = image;
+        return this.pod.exit!.code;
     }
 
     /** Runs prepare.sh on the fetched backup, and sends the result to the member as place.sh does. */

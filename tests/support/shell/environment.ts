@@ -133,6 +133,24 @@ export function imageWith(folder: string): string {
     return other;
 }
 
+let nodeImage: string | undefined;
+
+/** An image with Node.js and the archiver's program. Its script `program.sh` runs `PROGRAM_ARGS` beside a courier. */
+export function imageWithProgram(program: string): string {
+    if (nodeImage === undefined) {
+        nodeImage = copyOfImage();
+        fs.copyFileSync(process.execPath, path.join(nodeImage, "usr/local/bin/node"));
+        for (const library of execFileSync("ldd", [process.execPath], { encoding: "utf8" }).match(/\/\S+/g) ?? []) {
+            fs.cpSync(library, path.join(nodeImage, library), { dereference: true, force: false });
+        }
+        fs.mkdirSync(path.join(nodeImage, "archiver"));
+        fs.writeFileSync(path.join(nodeImage, "archiver/main.js"), program);
+        const run = "sh /scripts/backup/archiver.sh";
+        fs.writeFileSync(path.join(nodeImage, "scripts/program.sh"), `${run} courier &\n${run} $PROGRAM_ARGS\n`);
+    }
+    return nodeImage;
+}
+
 /** An image whose kubectl connects to the API server itself, instead of asking the resident kubectl. */
 export function imageWithKubectl(): string {
     const other = copyOfImage();

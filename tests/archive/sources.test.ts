@@ -1,0 +1,101 @@
+// The source of a restore pod, and the temporary pod for queries, with a real store.
+import assert from "node:assert/strict";
+import { randomUUID } from "crypto";
+import * as fs from "fs";
+import * as path from "path";
+
+import { formatPointName } from "../../archiver/catalogue/names";
+import { sha256 } from "../../archiver/contents/segments";
+import { Site } from "../support/archive/archiver";
+import { waitFor } from "../support/shell/wait";
+
+/** Stores a backup whose manifest describes the content `snapshot`, and returns its name. */
+async function putBackup(site: Site, directory: string, revision: number, stored = "snapshot"): Promise<string> {
+    const name = formatPointName({ time: revision * 60_000, revision }, randomUUID());
+    const manifest = { revision, size: 8, sha256: sha256(Buffer.from("snapshot")), namespace: "test", stack: "a/b" };
+    await site.store.putAll({
+        [`${directory}/${name}.db`]: stored,
+        [`${directory}/${name}.json`]: JSON.stringify(manifest),
+    });
+    return name;
+}
+
+describe("the source of a restore", () => {
+    it("has every archived write for backup:latest, without an archiver and also through a source store", () =>
+        Site.with({}, async (site) => {
+            const archiver = site.archiver();
+            await archiver.caughtUp();
+            const revision = await site.members.put("a", "after the last snapshot");
+            await archiver.caughtUp();
+            archiver.kill();
+            assert.deepEqual(await site.restored("backup:latest", (etcd) => etcd.values()), {
+                a: "after the last snapshot",
+            });
+
+            const methods = new Set<string | undefined>();
+            site.store.intercept = ({ method }) => void methods.add(method);
+            const env = { STORES: "source", SOURCE_NAME: site.members.name };
+            const { facts, text } = await site.replay("backup:latest", "life abc\n", env);
+            assert.deepEqual([facts.fetched, facts.revision], ["yes", String(revision)], text);
+            assert.equal(JSON.parse(facts.source!).isOwn, false);
+            assert.deepEqual(
+                [...methods].filter((method) => method !== "GET" && method !== "HEAD"),
+                [],
+            );
+        }));
+
+    it("only downloads a plain backup, and offers the preceding one if its hash is wrong", () =>
+        Site.with({}, async (site) => {
+            const { name: cluster } = site.members;
+            const good = await putBackup(site, `${cluster}/a1`, 1);
+            await putBackup(site, `${cluster}/a1`, 2, "snapshoT");
+            const damaged = await site.replay("backup:latest");
+            assert.match(damaged.text, new RegExp(`^choice: .*SHA-256.* The preceding good point is backup:${good} `));
+            assert.equal(damaged.facts.fetched, undefined);
+
+            const newer = await putBackup(site, `${cluster}/b2`, 3);
+            const { facts, snapshot } = await site.replay(`backup:${good}`, undefined, { STACK: "a/b" });
+            assert.equal(fs.readFileSync(snapshot!, "utf8"), "snapshot");
+            assert.deepEqual([facts.name, facts.size, facts.revision, facts.newer], [good, "8", "1", `${newer} b2`]);
+            assert.equal(JSON.parse(facts.source!).isOwn, true);
+            assert.deepEqual(fs.readdirSync(path.join(path.dirname(snapshot!), "archiver")), []);
+
+            const foreign = await site.replay(`backup:${await putBackup(site, "other/c3", 4)}`);
+            assert.ok(foreign.snapshot, foreign.text);
+            assert.match(foreign.text, /of cluster other \(ID c3, namespace test, stack a\/b\)$/);
+        }));
+
+    it("says that it waits for a store that never answers, and ends with an error", () =>
+        Site.with({}, async (site) => {
+            site.store.intercept = () => true;
+            const env = { STORE_PAUSE: "15" };
+            const [query, restore] = await Promise.all([
+                site.archiver(env, "").run(["windows"]),
+                site.replay("latest", undefined, env),
+            ]);
+            assert.equal(query.status, 1);
+            assert.match(
+                query.stderr,
+                /waiting for the store to list its files \(10 s\)\n(.*\n)*error: cannot list files/,
+            );
+            assert.match(restore.facts.doing!, /^waiting for the store/);
+            assert.match(restore.text, /^store: cannot list files/);
+        }));
+});
+
+describe("the temporary pod for queries", () => {
+    it("lists the newest base of each cluster ID, and ends with its courier", () =>
+        Site.with({}, async (site) => {
+            const bases = [1, 2].map((day) => `2026010${day}T000000Z-${day}-00000000-0000-4000-8000-000000000000`);
+            const files = bases.flatMap((name) =>
+                [".db", ".json"].map((end) => [`${site.members.name}/a1/${name}${end}`, "{}"]),
+            );
+            await site.store.putAll(Object.fromEntries(files));
+            const pod = site.archiver({}, "idle");
+            await waitFor("the pod", () => fs.existsSync(`${pod.work}/queried`));
+            const listed = async (which: string) => (await pod.query(["backups", which, "a1"])).map(({ name }) => name);
+            assert.deepEqual([await listed("all"), await listed("newest")], [bases, bases.slice(1)]);
+            await pod.terminate();
+            assert.equal(pod.program.exitCode, 0);
+        }));
+});
