@@ -64,12 +64,6 @@ export async function listNewestPoints(): Promise<ListedPoint[]> {
     return fetchListedPoints(lastOfEachId(candidates(await listAround(LATEST))), []);
 }
 
-/** The newest point in the stack's own store that is newer than the chosen one, and belongs to another cluster ID. */
-export async function findNewerPoint({ listed }: Choice): Promise<ListedPoint | undefined> {
-    const points = availableStores().includes("own") ? await listNewestPoints() : [];
-    return points.filter((point) => point.clusterId !== listed.clusterId && byAge(point, listed) > 0).at(-1);
-}
-
 const listFor = (target: Target): Promise<Archive> => withStatus(() => listAround(target, 1));
 
 async function checkManifest(found: Candidate): Promise<void> {
@@ -94,7 +88,8 @@ async function findByName(name: string): Promise<Match> {
         const others = (await inStore(store, listOtherBackups)).sort(byAge);
         const backup = others.find((each) => each.name === name);
         if (backup) {
-            return { store, archive: { ...archive, backups: [...archive.backups, ...others] }, found: backup };
+            const earlier = others.filter((each) => each.clusterId === backup.clusterId && byAge(each, backup) <= 0);
+            return { store, archive: { ...archive, backups: [...archive.backups, ...earlier] }, found: backup };
         }
         const ends = windowEnds(archive).filter(({ history }) => name.endsWith(history.id));
         nearest.push(...(ends.length > 0 ? around(ends, target) : candidates(archive).slice(-1)));

@@ -1,21 +1,25 @@
 /** `restore`: the source of a restore pod. It leaves an ordinary snapshot file, whether it downloads a backup or replays a point. */
+import { execFileSync } from "child_process";
 import * as fs from "fs";
 import { pipeline } from "stream/promises";
 import { setTimeout as sleep } from "timers/promises";
 
-import type { Backup } from "../catalogue/names";
-import { choose, findNewerPoint, type Choice } from "../choice/choose";
+import { byAge, type Backup } from "../catalogue/names";
+import { choose, listNewestPoints, type Choice } from "../choice/choose";
 import { offeringPreceding } from "../choice/damage";
 import { describePoint } from "../choice/origin";
-import type { Archive } from "../contents/archive";
 import { checkHash, withDownload } from "../contents/base";
 import { fetchManifest } from "../contents/usable";
+import type { ListedPoint } from "../contract";
 import { exitWhenEnded, readFact, recordFact } from "../facts";
 import { withPoint, type Rebuilt } from "../replay/point";
 import { NotRestorable } from "../replay/target";
 import { availableStores, call, inStore, reportWaits } from "../store/client";
 import { StoreError } from "../store/wire";
 import { log, errorMessage, MINUTE, variable, workPath } from "../support";
+
+/** Whether clients may have seen this revision decides where the revisions begin after a restore. */
+const HIGH_REVISION = 1e14;
 
 export async function restore(): Promise<void> {
     try {
@@ -51,18 +55,23 @@ function progress(text: string): void {
     recordFact("doing", text);
 }
 
-async function chooseAndRecord(): Promise<Choice> {
+/** Chooses the source, and tells place.sh what it is. */
+export async function chooseAndRecord(): Promise<Choice> {
     const clusterId = readFact("life");
     const confirmed = readFact("selector").replace(/^(backup|archive):/, "");
     const source = confirmed ? `backup:${confirmed}` : variable("SOURCE");
     progress(`looking for ${source} in the store`);
     const choice = await choose(source, [clusterId, ...(readFact("previous-cluster-ids").match(/\S+/g) ?? [])]);
-    const { listed, archive } = choice;
-    const newer = clusterId === "none" || choice.store === "source" ? await findNewerPoint(choice) : undefined;
+    const { listed, archive, store } = choice;
+    // A leftover request must not replace a history that the stack has written since.
+    const mayReplaceHistory =
+        store === "source" ? availableStores().includes("own") : clusterId === "none" && !source.endsWith(":latest");
+    const own = mayReplaceHistory ? await listNewestPoints() : [];
+    const newer = own.filter((point) => point.clusterId !== listed.clusterId && byAge(point, listed) > 0).at(-1);
     if (newer) {
         recordFact("newer", `${newer.name} ${newer.clusterId}`);
     }
-    if (hasHighRevisions(archive) || (newer?.revision ?? 0) >= HIGH_REVISION) {
+    if ([...archive.backups, ...archive.histories, ...own].some(({ revision }) => revision >= HIGH_REVISION)) {
         recordFact("high-revisions", "yes");
     }
     if (listed.kind === "backup" && listed.size !== undefined) {
@@ -74,16 +83,22 @@ async function chooseAndRecord(): Promise<Choice> {
     return choice;
 }
 
-const HIGH_REVISION = 1e14;
-
-/** Whether clients may have seen revision 10^14, which decides where the revisions begin after a restore. */
-export const hasHighRevisions = ({ backups, histories }: Archive): boolean =>
-    [...backups, ...histories].some(({ revision }) => revision >= HIGH_REVISION);
+/** prepare.sh checks the version of any source, but the temporary etcd of a replay would crash on a newer base before that. */
+function refuseNewerBase({ name, etcdVersion = "" }: ListedPoint): void {
+    const own = /Version: (\S+)/.exec(execFileSync("etcd", ["--version"], { encoding: "utf8" }))![1]!;
+    const minorOf = (version: string) => Number(version.split(".")[1]);
+    if (minorOf(etcdVersion) > minorOf(own)) {
+        throw new NotRestorable(
+            `archive:${name} was taken from etcd ${etcdVersion}, and etcd ${own} cannot open it. Set version to ${etcdVersion}, or choose an older source`,
+        );
+    }
+}
 
 async function fetchSnapshot({ found, listed }: Choice): Promise<void> {
     if (!("history" in found)) {
         return download(found);
     }
+    refuseNewerBase(listed);
     const caveats = await withPoint(found, progress, saveSnapshot);
     const warning = [listed.warning ?? [], caveats].flat().join(". ") || undefined;
     recordFact("backup", describePoint({ ...listed, warning }));

@@ -42,6 +42,13 @@ function reportingWait<T>(request: string, answer: Promise<T>): Promise<T> {
     return answer.finally(() => clearInterval(timer));
 }
 
+/**
+ * rclone would retry a silent store for ten minutes. A command that a person waits for begins with a listing, and gives up after two of
+ * rclone's attempts. The other limit is longer than any operation's own timeout.
+ */
+const silenceLimit = (operation: Name): number =>
+    reportWait && operation === "list" ? 2 * Number(process.env.STORE_PAUSE ?? 60) * SECOND : HOUR + MINUTE;
+
 /** Runs a function of operations.ts in the courier, and returns its results. */
 export async function call<N extends Name>(
     operation: N,
@@ -49,8 +56,17 @@ export async function call<N extends Name>(
     input?: () => AsyncIterable<Buffer>,
 ): Promise<ResultOf<N>[]> {
     const socket = await connect(operation === "stop" ? 0 : 10 * MINUTE);
-    // The idle timeout is longer than any operation's own timeout.
-    socket.on("error", () => {}).setTimeout(HOUR + MINUTE, () => socket.destroy());
+    const limit = silenceLimit(operation);
+    let failure: unknown;
+    socket
+        .on("error", () => {})
+        .setTimeout(limit, () => {
+            failure = new StoreError(
+                "timeout",
+                `the store has not answered for ${limit / SECOND} s. Check its endpoint, and the network path to it`,
+            );
+            socket.destroy();
+        });
     const sending = async () => {
         await send(socket, { kind: "request", operation, request });
         for await (const item of input?.() ?? []) {
@@ -60,9 +76,8 @@ export async function call<N extends Name>(
             await send(socket, { kind: "end" });
         }
     };
-    let inputError: unknown;
     sending().catch((error: unknown) => {
-        inputError = socket.writable ? error : undefined;
+        failure ??= socket.writable ? error : undefined;
         socket.destroy();
     });
     try {
@@ -72,7 +87,7 @@ export async function call<N extends Name>(
         }
         return results;
     } catch (error) {
-        throw inputError ?? error;
+        throw failure ?? error;
     } finally {
         socket.destroy();
     }

@@ -45,15 +45,19 @@ export async function startReader(cluster: Cluster, limits = LIMITS): Promise<Re
         STOP_SIGNALS.forEach((signal) => process.removeListener(signal, interrupt));
         return (deletion ??= deleteJob(cluster, name));
     };
-    const interrupt = () => interrupted.abort();
+    const interrupt = (signal: NodeJS.Signals) => interrupted.abort(signal);
     STOP_SIGNALS.forEach((signal) => process.on(signal, interrupt));
     try {
         const input = JSON.stringify(buildJob(name, template));
         await succeeding(kubectl.run(["create", "--filename", "-"], { input }), `create Job ${name}`);
         log(`- Job ${name} is reading the store`);
         const pod = await waitForPod(cluster, name, limits, interrupted.signal);
-        // From now on, Ctrl-C ends the pod, and so the query.
-        interrupted.signal.addEventListener("abort", () => void stop());
+        interrupted.signal.addEventListener("abort", () => {
+            const signal = interrupted.signal.reason as NodeJS.Signals;
+            // Without another listener, the signal would have ended this process.
+            const isUnhandled = process.listenerCount(signal) === 1;
+            void stop().then(() => isUnhandled && process.kill(process.pid, signal));
+        });
         return { pod, stop };
     } catch (error) {
         await stop();

@@ -8,6 +8,18 @@ export function findBackupResults(view: Objects): BackupResults | undefined {
     return results && (results.data ?? {});
 }
 
+/** Whether the last verified backup went to another store than the one that `backup list` and `restore` read now. */
+export function isInPreviousStore(view: Objects): boolean {
+    const containers = findObject(view, "Job", view.cluster.names.backupList)?.spec?.template.spec?.containers ?? [];
+    const destination = containers.flatMap(({ env = [] }) => env).find(({ name }) => name === "DESTINATION")?.value;
+    const verified = findBackupResults(view)?.proven;
+    return (
+        verified !== undefined &&
+        destination !== undefined &&
+        !verified.startsWith(`${destination.replace(/\/$/, "")}/${view.cluster.name}/`)
+    );
+}
+
 /** Describes the last backups in one or two lines. `results` is undefined if backups are not enabled. `now` is in milliseconds. */
 export function describeResults(results: BackupResults | undefined, now = Date.now()): string {
     if (!results) {

@@ -7,6 +7,7 @@ import * as path from "path";
 import { formatPointName } from "../../archiver/catalogue/names";
 import { sha256 } from "../../archiver/contents/segments";
 import { Site } from "../support/archive/archiver";
+import { GeneratedHistory } from "../support/archive/generated";
 import { waitFor } from "../support/shell/wait";
 
 /** Stores a backup whose manifest describes the content `snapshot`, and returns its name. */
@@ -44,6 +45,20 @@ describe("the source of a restore", () => {
             );
         }));
 
+    it("refuses to replay onto a base of a newer etcd, with the version that fits", () =>
+        Site.with({}, async (site) => {
+            const files: Record<string, string | Buffer> = {};
+            const history = new GeneratedHistory(
+                "a1",
+                1,
+                0,
+                (name, content) => (files[`${site.members.name}/${name}`] = content),
+            );
+            history.base(0, "x", { etcdVersion: "3.10.1" });
+            await site.store.putAll(files);
+            await site.assertRefused("backup:latest", /^choice: .* cannot open it\. Set version to 3\.10\.1/);
+        }));
+
     it("only downloads a plain backup, and offers the preceding one if its hash is wrong", () =>
         Site.with({}, async (site) => {
             const { name: cluster } = site.members;
@@ -68,7 +83,7 @@ describe("the source of a restore", () => {
     it("says that it waits for a store that never answers, and ends with an error", () =>
         Site.with({}, async (site) => {
             site.store.intercept = () => true;
-            const env = { STORE_PAUSE: "15" };
+            const env = { STORE_PAUSE: "7" };
             const [query, restore] = await Promise.all([
                 site.archiver(env, "").run(["windows"]),
                 site.replay("latest", undefined, env),
@@ -76,10 +91,10 @@ describe("the source of a restore", () => {
             assert.equal(query.status, 1);
             assert.match(
                 query.stderr,
-                /waiting for the store to list its files \(10 s\)\n(.*\n)*error: cannot list files/,
+                /waiting for the store to list its files \(10 s\)\n(.*\n)*error: the store has not answered/,
             );
             assert.match(restore.facts.doing!, /^waiting for the store/);
-            assert.match(restore.text, /^store: cannot list files/);
+            assert.match(restore.text, /^store: the store has not answered/);
         }));
 });
 

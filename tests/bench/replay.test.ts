@@ -7,11 +7,9 @@ import * as path from "path";
 import { Connection } from "../../etcd-client/connection";
 import { encode, messageType } from "../../etcd-client/messages";
 import { Pipeline } from "../../archiver/replay/pipeline";
-import { must } from "../../tools/support/run";
 import { Site, type Pod } from "../support/archive/archiver";
 import { GeneratedHistory } from "../support/archive/generated";
 import { login } from "../support/shell/client";
-import { SCRIPTS } from "../../tools/support/scripts";
 
 const ROUNDS = 3;
 const [HOUR, DAY] = [3_600_000, 86_400_000];

@@ -7,7 +7,8 @@ import { describeResults } from "../../cli/backups/results";
 import { describeBackupProgress, runBackup } from "../../cli/features/backup/run";
 import { Cluster } from "../../cli/cluster/cluster";
 import type { Kubectl } from "../../cli/cluster/kubectl";
-import { describe as describeStatus } from "../../cli/features/status/status";
+import { buildStatus, describe as describeStatus } from "../../cli/features/status/status";
+import { member, view } from "../support/unit/cli-view";
 
 const clusterWith = (run?: Kubectl["run"]) => new Cluster("db", "infra", { run } as Kubectl);
 const at = (second: number) => new Date(Date.UTC(2026, 0, 1) + second * 1000).toISOString();
@@ -80,6 +81,23 @@ describe("etcd-cluster status", () => {
         ]);
         assert.match(linesOf({})[0]!, /none yet; etcd-cluster backup now/);
         assert.match(linesOf()[0]!, /not enabled/);
+    });
+
+    it("says if that backup is in another store than the one that backup list reads", () => {
+        const statusWith = (destination: string) => {
+            const containers = [{ env: [{ name: "DESTINATION", value: destination }] }];
+            const objects = [
+                {
+                    kind: "ConfigMap",
+                    metadata: { name: "db-backup" },
+                    data: { ...verified, proven: "store:b/old/db/c1/b.db" },
+                },
+                { kind: "Job", metadata: { name: "db-backup-list" }, spec: { template: { spec: { containers } } } },
+            ];
+            return describeStatus(buildStatus(view([member(0)], { objects })), clusterWith());
+        };
+        assert.doesNotMatch(statusWith("store:b/old"), /previous store/);
+        assert.match(statusWith("store:b"), /that backup is in a previous store/);
     });
 
     it("explains why enabled backups have no next run", () => {

@@ -5,7 +5,7 @@ import type { V1CronJob } from "@kubernetes/client-node";
 
 import { nextRunOf, type BackupResults, type Metrics } from "../../../components/etcd-cluster/for-cli";
 import { describeArchive, readArchive } from "../../backups/archive-state";
-import { findBackupResults, describeResults, NOT_SCHEDULED } from "../../backups/results";
+import { findBackupResults, describeResults, isInPreviousStore, NOT_SCHEDULED } from "../../backups/results";
 import { findFirstExpiry } from "../../cluster/certificates";
 import type { Cluster } from "../../cluster/cluster";
 import { byQuorum, cannotSee, isHealthy } from "../../cluster/evidence";
@@ -55,6 +55,8 @@ export interface Status {
     archive?: ArchiveState;
     nextBackup?: Date;
     backupsSuspended?: true;
+    /** The newest verified backup is not in the store that `backup` names now. */
+    backupsMoved?: true;
     /** Why the newest verified backup is older than the schedule allows. */
     backupsOverdue?: string;
     nextDefragmentation?: Date;
@@ -126,6 +128,7 @@ export function buildStatus(view: View, now = new Date()): Status {
         archive: view.archive,
         nextBackup: nextRun(findObject(view, "CronJob", names.backup), now),
         backupsSuspended: findObject(view, "CronJob", names.backup)?.spec?.suspend ? true : undefined,
+        backupsMoved: isInPreviousStore(view) || undefined,
         backupsOverdue: overdueFinding(view, [], now)?.problem,
         nextDefragmentation: nextRun(findObject(view, "CronJob", names.defragmentation), now),
     };
@@ -217,6 +220,8 @@ export function describe(status: Status, cluster: Cluster, now = Date.now()): st
             `certificates: ${status.certificate} ${+expiry > now ? `expires first, ${until(expiry)}` : "has EXPIRED"}`,
         status.replacement && `replacement: ${status.replacement.text}`,
         describeResults(backups, now),
+        status.backupsMoved &&
+            `that backup is in a previous store, which backup list and restore do not read: ${cluster.command("backup now")}`,
         backups && `next backup: ${nextBackup ? until(nextBackup) : unscheduled}`,
         archive && describeArchive(archive, now),
         nextDefragmentation && `next defragmentation: ${until(nextDefragmentation)}`,

@@ -1,13 +1,16 @@
 // Which backup or point of the archive a source selects, and what a refusal offers instead.
 import assert from "node:assert/strict";
 import { randomUUID } from "crypto";
+import * as fs from "fs";
 
 import { formatPointName } from "../../../archiver/catalogue/names";
-import { choose, findNewerPoint, listNewestPoints } from "../../../archiver/choice/choose";
+import { choose, listNewestPoints } from "../../../archiver/choice/choose";
 import { describePoint } from "../../../archiver/choice/origin";
-import { hasHighRevisions } from "../../../archiver/commands/restore";
+import { chooseAndRecord } from "../../../archiver/commands/restore";
+import { readFact } from "../../../archiver/facts";
 import { NotRestorable } from "../../../archiver/replay/target";
 import { call, inStore } from "../../../archiver/store/client";
+import { workPath } from "../../../archiver/support";
 import { GeneratedHistory } from "../../support/archive/generated";
 import { useMemoryStore } from "../../support/archive/memory-store";
 
@@ -52,6 +55,14 @@ describe("the choice of a source", () => {
         const offer = error.message.replace(/^\S+ \(.*?\) cannot be restored/, "");
         const sources = offer.match(/(backup|archive):\d{8}T\d{6}Z-\d+-[0-9a-f-]{36}/g) ?? [];
         return Promise.all(sources.map((each) => revisionOf(each, ids)));
+    }
+
+    /** A fact that a restore pod records for the source, where place.sh has found the cluster ID `life`. */
+    async function factFor(key: string, source: string, life = "none"): Promise<string> {
+        fs.writeFileSync(workPath("facts"), `life ${life}\n`);
+        process.env.SOURCE = source;
+        await chooseAndRecord();
+        return readFact(key);
     }
 
     const remove = (pattern: RegExp) =>
@@ -280,14 +291,11 @@ describe("the choice of a source", () => {
         it("reports a newer point of another ID", async () => {
             const old = backup("a1", 1, 100);
             backup("a1", 2, 200);
-            const newerThan = async (source: string) =>
-                (await findNewerPoint(await choose(source, ["none"])))?.revision;
-            assert.equal(await newerThan(`backup:${old}`), undefined);
+            assert.equal(await factFor("newer", `backup:${old}`), "");
             await archive("b2", 1e9, [3, 4]);
-            assert.deepEqual(
-                [await newerThan(`backup:${old}`), await newerThan("backup:latest")],
-                [1e9 + 2, undefined],
-            );
+            assert.match(await factFor("newer", `backup:${old}`), /^20261127T040000Z-1000000002-\S+ b2$/);
+            assert.equal(await factFor("newer", "backup:latest"), "");
+            assert.equal(await factFor("newer", `backup:${old}`, "b2"), "");
         });
     });
 
@@ -323,9 +331,13 @@ describe("the choice of a source", () => {
                 assert.deepEqual(await where(`backup:${selector}`), ["source", "production", name, false]);
             }
             assert.deepEqual(await where(`backup:${safety}`), ["own", "set", safety, true]);
-            assert.equal((await findNewerPoint(await choose("backup:latest", ["none"])))?.name, safety);
+            for (const life of ["none", "a1"]) {
+                assert.equal(await factFor("newer", "backup:latest", life), `${safety} a1`);
+            }
+            backup("a1", 10, 1e14);
+            assert.equal(await factFor("high-revisions", "backup:latest"), "yes");
             process.env.STORES = "source";
-            assert.equal(await findNewerPoint(await choose("backup:latest", ["none"])), undefined);
+            assert.equal(await factFor("newer", "backup:latest"), "");
         });
 
         it("never writes there", async () => {
@@ -342,7 +354,7 @@ describe("the choice of a source", () => {
 
     it("shows whether clients may have seen revision 10^14, from any ID of the name", async () => {
         const name = backup("a1", 1, 27);
-        const isHigh = async () => hasHighRevisions((await choose(`backup:${name}`, ["a1"])).archive);
+        const isHigh = async () => (await factFor("high-revisions", `backup:${name}`, "a1")) === "yes";
         backup("a1", 2, 1e14 - 1);
         backup("other/b2", 3, 1e14, OURS, store.neighbors);
         store.files.delete(`a1/${backup("a1", 4, 1e14)}.json`);

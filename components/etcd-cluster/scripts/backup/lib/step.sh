@@ -9,8 +9,8 @@
 #
 # A file in the store is a backup only if it has a manifest, which is written last and only for a verified file.
 #
-# A restore runs three containers side by side: fetch.sh downloads a backup, prepare.sh turns it into a tested data directory,
-# and place.sh copies that to a member's volume.
+# A restore runs its containers side by side: the archiver's program downloads a source, prepare.sh turns it into a tested data
+# directory, and place.sh copies that to a member's volume.
 #
 # Sets: CHILD
 
