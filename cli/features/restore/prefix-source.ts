@@ -33,6 +33,7 @@ export interface Source {
     text: string;
     /** Further lines for the plan. */
     notes?: string[];
+    isOwnHistory?: boolean;
 }
 
 export async function compareWithSource(request: Request, source: string): Promise<Source> {
@@ -44,7 +45,7 @@ export async function compareWithSource(request: Request, source: string): Promi
     const revision = /^[1-9]\d{0,15}$/.test(selector) ? Number(selector) : undefined;
     if (revision !== undefined && (await hasRevision(request, revision))) {
         await saveComparison(request, fetchKeysBelow(etcd, Buffer.from(request.prefix), revision));
-        return { name: selector, text: `revision ${revision} of etcd's own history` };
+        return { name: selector, text: `revision ${revision} of etcd's own history`, isOwnHistory: true };
     }
     if (!isContinuous(view) && (kind === "archive" || !hasStore(view))) {
         const lack = `${hasStore(view) ? "continuous backups" : "backups"} are not enabled`;

@@ -34,6 +34,7 @@ interface Comparison {
     file: string;
     source: string;
     heading: string[];
+    isOwnHistory?: boolean;
 }
 
 /** `source` is `backup:SELECTOR`, `archive:SELECTOR`, or the path of a snapshot or an undo file. */
@@ -62,7 +63,7 @@ export async function restorePrefix(
             return EXIT.ok;
         }
         // An interrupted run may have written most of the keys. Each batch is checked too.
-        refuseIfTooLarge(view, comparison.file === part ? growth : 0);
+        refuseIfTooLarge(view, comparison.file === part ? growth : 0, comparison.isOwnHistory);
         const steps = [{ action: "restore" as const, source: comparison.source, clusterId: comparison.clusterId }];
         const plan: Plan = { text: [...lines, NOT_ATOMIC], steps, risks: ["data-loss"] };
         return carryOut(cluster, options, plan, () => apply(view, prefix, comparison, changes), unwritten);
@@ -81,9 +82,21 @@ const findComparison = (view: View, prefix: string, source: string, part: string
             const heading = `This continues the interrupted restore in ${unfinished}. To compare again instead, move that file away.`;
             return { clusterId, unfinished, file: unfinished, source: unfinished, heading: [heading] };
         }
-        const { name, text, notes = [] } = await compareWithSource({ view, etcd, prefix, output: part }, source);
+        const {
+            name,
+            text,
+            notes = [],
+            isOwnHistory,
+        } = await compareWithSource({ view, etcd, prefix, output: part }, source);
         const heading = `This brings all keys that start with ${shown(base64(prefix))} back to ${text}:`;
-        return { clusterId, unfinished, file: part, source: name, heading: [...notes, heading].map(printable) };
+        return {
+            clusterId,
+            unfinished,
+            file: part,
+            source: name,
+            heading: [...notes, heading].map(printable),
+            isOwnHistory,
+        };
     });
 
 async function apply(view: View, prefix: string, comparison: Comparison, changes: Changes): Promise<Result> {
@@ -123,12 +136,16 @@ async function readChanges(file: string): Promise<{ changes: Changes; growth: nu
 }
 
 /** Refuses if the keys may fill the database. Free pages do not count as space, because a large value may fit into none of them. */
-export function refuseIfTooLarge(view: View, growth: number): void {
+export function refuseIfTooLarge(view: View, growth: number, isOwnHistory = false): void {
     const size = largestDbSize(view);
     const quota = quotaBytes(view) ?? Infinity;
     if (size + growth > USABLE_QUOTA * quota) {
+        const reclaim = view.cluster.command("reclaim");
+        const advice = isOwnHistory
+            ? `Choose a longer prefix, or raise quotaBackendBytes. Do not run ${reclaim}, which would discard this revision.`
+            : `Free space with ${reclaim}, raise quotaBackendBytes, or choose a longer prefix.`;
         throw new Refusal(
-            `the keys need up to ${formatSize(growth)}, and the database has ${formatSize(size)} of its quota of ${formatSize(quota)}. A full database would stop every writer. Free space with ${view.cluster.command("reclaim")}, raise quotaBackendBytes, or choose a longer prefix.`,
+            `the keys need up to ${formatSize(growth)}, and the database has ${formatSize(size)} of its quota of ${formatSize(quota)}. A full database would stop every writer. ${advice}`,
         );
     }
 }

@@ -129,6 +129,7 @@ describe("continuous backups", () => {
         const growth = 200 * estimateGrowth({ key: btoa("/a/1"), past: Buffer.alloc(100_000).toString("base64") });
         refuseIfTooLarge(sized(1e6), growth);
         assert.throws(() => refuseIfTooLarge(sized(20e6), growth), /need up to 2\d.*reclaim.*quotaBackendBytes/);
+        assert.throws(() => refuseIfTooLarge(sized(20e6), growth, true), /quotaBackendBytes. Do not run .*reclaim/);
     });
 
     it("keep their names in the store, and have a window only from a base to the next hole", () => {
