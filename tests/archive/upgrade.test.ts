@@ -8,6 +8,7 @@ describe("an archive", () => {
         [4, false],
         [4, true],
         [5, true],
+        [6, true],
         [7, false],
         [7, true],
     ] as const) {

@@ -18,7 +18,7 @@ describe("the backup store", () => {
         "deployment/NAME-archiver",
         "cronjob/NAME-backup",
         "job/NAME-backup-list",
-        "job/NAME-restore-template",
+        "job/NAME-replay-template",
     ];
     async function destinations(): Promise<string[]> {
         const names = workloads.map((each) => each.replace("NAME", stack.name));
@@ -85,9 +85,9 @@ describe("the backup store", () => {
         await cliOk(stack, "etcdctl -- put a mistake");
         await bucket.refuseWrites();
         const { stderr } = await cli(stack, "restore backup:latest --yes");
-        const [, source] = /with backup.check off and recoverSnapshot (\S+)\./.exec(stderr) ?? assert.fail(stderr);
+        const [, source] = /restore (\S+) into a new stack, with recoverStore/.exec(stderr) ?? assert.fail(stderr);
         await cliOk(stack, "etcdctl -- put a writable");
-        await EtcdStack.with({ replicas: 1, backup: { ...bucket.backup, check: "off" } }, async (copy) => {
+        await EtcdStack.with({ replicas: 1, recoverStore: { s3: bucket.backup.s3 } }, async (copy) => {
             await bucket.giveKeysTo(copy.namespace);
             await restoreIntoNewStack(copy, source);
             assert.equal(await cliOk(copy, GET), "kept\n");

@@ -1,7 +1,7 @@
 // `etcd-cluster` when it cannot see, runs twice, or is killed. A client writes throughout the repairs.
 import assert from "node:assert/strict";
 
-import { createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";
+import { createBackupClaim, hasRequestedRestore, ON_VOLUME } from "../../support/e2e/backups";
 import { cli, cliOk, diagnosed, killedWhen, repaired } from "../../support/e2e/cli";
 import { EtcdView } from "../../support/e2e/etcd";
 import { killedAfter, withoutExec } from "../../support/e2e/faulty-kubectl";
@@ -77,12 +77,9 @@ describe("etcd-cluster under stress", function () {
             assert.match(told.join("\n"), /member replace 1 .*holds the lock|PVC of \S+-1 is being deleted/);
         }));
 
-    it("does not carry out a restore that was killed before its Job existed", async () => {
-        await cli(killedAfter(stack, '*" create --filename=- "*'), "restore backup:latest --yes");
-        assert.match(
-            await stack.kubectl("get", "configmap", `${stack.name}-recovery-command`, "-o", "yaml"),
-            /purpose: restore/,
-        );
+    it("does not carry out a restore that was killed before its request", async () => {
+        await cli(killedAfter(stack, '*" patch job "*false*'), "restore backup:latest --yes");
+        assert.match(await stack.kubectl("get", "jobs", "-o", "name"), /-restore-now$/m);
         await cliOk(stack, "etcdctl -- put greeting new");
         const { status, stderr } = await cli(stack, "restore backup:latest");
         assert.deepEqual([status, /not confirmed/.test(stderr)], [3, true], stderr);
@@ -90,10 +87,7 @@ describe("etcd-cluster under stress", function () {
     });
 
     it("restores again after a restore that finished unwatched", async () => {
-        const isStarted = async () =>
-            (await stack.kubectl("get", "job", `${stack.name}-restore-now`, "-o", "jsonpath={.spec.suspend}")) ===
-            "false";
-        await killedWhen(stack, "restore backup:latest --yes", isStarted);
+        await killedWhen(stack, "restore backup:latest --yes", () => hasRequestedRestore(stack));
         assert.match(JSON.parse((await cli(stack, "status -o json")).stdout).request, /^a restore of /);
         await waitFor("the restore", () => state("recovered"), { limit: 600, interval: 2000 });
         await view.settled(3);

@@ -173,7 +173,6 @@ describe("etcd-cluster", () => {
 
     it("restores a snapshot file after all volumes were lost", async () => {
         await cliOk(stack, `snapshot save ${file("last.db")}`);
-        assert.equal((await cli(stack, `restore ${file("last.db")} --yes`)).status, 3);
         await loseAllVolumes(stack);
         await diagnosed(stack, "all-volumes-lost");
         await cliOk(stack, `restore ${file("last.db")} --yes`);

@@ -58,12 +58,11 @@ describe("etcd-cluster doctor repairs", function () {
         });
     }
 
-    it("a corrupt WAL on the only volume, and then the restored logins", async () => {
+    it("a corrupt WAL on the only volume", async () => {
         await cliOk(stack, "backup now");
         DAMAGE["a damaged WAL"](await volumeOf(stack, 0));
         killContainer((await view.pods())[0]!.containerId);
-        await repaired(stack, "all-volumes-lost", stack.name, "logins-outdated");
-        await repaired(stack, "logins-outdated");
+        await repaired(stack, "all-volumes-lost");
     });
 
     it("a fence for a recovery that never happened", async () => {
@@ -87,7 +86,7 @@ describe("etcd-cluster doctor repairs", function () {
         const commands = lastStep.replace("pulumi up\n", "");
         assert.ok(next.startsWith(commands.split("\n")[0]!), next);
         await typedIn(fs.mkdtempSync(`${process.env.TEST_WORK}/snapshot-`), stack, commands);
-        await repaired(stack, "logins-outdated");
+        await diagnosed(stack, undefined);
     });
 
     it("a root password that someone changed in etcd", async () => {

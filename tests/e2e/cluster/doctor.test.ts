@@ -1,7 +1,7 @@
 // `etcd-cluster doctor` on a broken cluster. Each case asserts the diagnosis, and runs the printed command to repair it.
 import assert from "node:assert/strict";
 
-import { createBackupClaim, loseAllVolumes, ON_VOLUME } from "../../support/e2e/backups";
+import { createBackupClaim, hasRequestedRestore, loseAllVolumes, ON_VOLUME } from "../../support/e2e/backups";
 import { cli, cliOk, diagnosed, killedWhen, repaired } from "../../support/e2e/cli";
 import { loseDiskOf } from "../../support/e2e/disks";
 import { EtcdStack } from "../../support/e2e/stack";
@@ -60,14 +60,12 @@ describe("etcd-cluster doctor", function () {
         await cliOk(stack, "backup now");
         await cliOk(stack, "etcdctl -- put greeting mistake");
         assert.equal((await cli(stack, "recover --yes")).status, 3);
-        const suspended = () =>
-            stack.kubectl("get", "job", `${stack.name}-restore-now`, "-o", "jsonpath={.spec.suspend}");
-        await killedWhen(stack, "restore backup:latest --yes", async () => (await suspended()) === "false");
+        await killedWhen(stack, "restore backup:latest --yes", () => hasRequestedRestore(stack));
         const output = await cliOk(stack, "restore backup:latest --yes");
         const backups = JSON.parse(await cliOk(stack, "backup list -o json"));
         assert.equal(backups.length, 3);
         assert.match(backups.at(-1).manifest.reason, /^before a rollback to /);
-        assert.ok(output.includes(`To undo the rollback: etcd-cluster restore backup:${backups.at(-1).name} `), output);
+        assert.ok(output.includes(`To undo this: etcd-cluster restore backup:${backups.at(-1).name} `), output);
         assert.doesNotMatch(await stack.kubectl("get", "jobs,rolebindings,serviceaccounts", "-o", "name"), /-now$/m);
     });
 

@@ -6,7 +6,6 @@ import * as path from "path";
 import { exits, cliOk, diagnosed } from "../../support/e2e/cli";
 import { EtcdStack } from "../../support/e2e/stack";
 import { printedKeepStep, typed } from "../../support/runbook";
-import { waitFor } from "../../support/shell/wait";
 
 const KEY = "etcd-root-password";
 const newFile = () => path.join(fs.mkdtempSync(path.join(process.env.TEST_WORK!, "snapshot-")), "snapshot.db");
@@ -24,23 +23,14 @@ describe("the restore of a snapshot file, without rootPasswordSecretKey", () => 
         }),
     );
 
-    const SETTINGS = { replicas: 1, rootPasswordSecret: "chart", recoverFrom: 0, recoverSnapshot: "snapshot.db" };
+    const SETTINGS = { replicas: 1, rootPasswordSecret: "chart", recoverSnapshot: "snapshot.db" };
 
-    async function restoreWithWrongKey(stack: EtcdStack): Promise<void> {
-        await stack.kubectl("create", "secret", "generic", "chart", `--from-literal=${KEY}=password-of-the-chart`);
-        assert.match((await stack.up()).text, /no password in the key 'password'/);
-        await waitFor("the upload", () => cliOk(stack, `snapshot upload ${file}`).then(() => true), { interval: 2000 });
-    }
-
-    const awaitStatus = (stack: EtcdStack, pattern: RegExp) =>
-        waitFor(`the status ${pattern}`, async () => pattern.test(await stack.kubectl("logs", `${stack.name}-0`)), {
-            interval: 2000,
-        });
-
-    it("waits and names the key, and pulumi up finishes it after the correction", () =>
+    it("fails and names the key, and pulumi up finishes it after the correction", () =>
         EtcdStack.with(SETTINGS, async (stack) => {
-            await restoreWithWrongKey(stack);
-            await awaitStatus(stack, /is blocked: .* no password in the key 'password'. Its keys are: etcd-root/);
+            await stack.kubectl("create", "secret", "generic", "chart", `--from-literal=${KEY}=password-of-the-chart`);
+            assert.match((await stack.up()).text, /snapshot\.db does not exist .* snapshot upload/);
+            await cliOk(stack, `snapshot upload ${file}`);
+            assert.match((await stack.up()).text, /no password in the key 'password'. Its keys are: etcd-root/);
             await stack.configure({ rootPasswordSecretKey: KEY });
             await stack.upped();
             assert.equal(await read(stack, "saved"), "yes\n");

@@ -105,7 +105,7 @@ describe("manual recovery", () => {
             await view.settled(1);
 
             const [take] = runbook("Restore a snapshot file", "docs/disaster-recovery.md") as [string];
-            const [put] = runbook("Restore a snapshot file", "docs/config-procedures.md") as [string];
+            const put = "etcd-cluster snapshot upload snapshot.db";
             const directory = fs.mkdtempSync(path.join(os.tmpdir(), "snapshot-"));
             try {
                 assert.match(await typedIn(directory, stack, take), /^saved /m);

@@ -156,8 +156,8 @@ describe("continuous backups", function () {
             ...ARCHIVER,
             "--timeout=120s",
         );
-        assert.match((await diagnosed(stack, "all-volumes-lost")).next, /restore --to latest/);
-        await cliOk(stack, "restore --to latest --yes");
+        assert.match((await diagnosed(stack, "all-volumes-lost")).next, /^etcd-cluster restore -/);
+        await cliOk(stack, "restore --yes");
         await view.complete(3);
         assert.match(await cliOk(stack, `history /orders/17 --cluster-id ${lostId}`), / delete\n/);
         const loss = writes.lossIn(await readPrefix(view.endpoint, writes.prefix, await token()));
@@ -178,10 +178,11 @@ describe("continuous backups", function () {
     });
 
     it("restore the first history into a new stack that has only the bucket and the key", async () => {
-        stack = await EtcdStack.create({ replicas: 1, recoverFrom: 0, recoverSnapshot: "archive:latest" });
+        stack = await EtcdStack.create({ replicas: 1, recoverSnapshot: `archive:${beforeTheLoss}` });
         await withStore(stack);
-        assert.match((await stack.up()).text, /belongs to another cluster ID/);
-        await stack.configure({ recoverSnapshot: `archive:${beforeTheLoss}` });
+        const { text } = await stack.up();
+        const [, confirmRollback] = /pass over newer data.* confirmRollback (\S+)'/.exec(text) ?? assert.fail(text);
+        await stack.configure({ confirmRollback: confirmRollback! });
         await stack.upped();
         view = await EtcdView.of(stack);
         assert.equal(await hashOfData(view), hash);

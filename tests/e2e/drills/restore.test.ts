@@ -32,10 +32,7 @@ describe("a restore", () => {
 
                 const first = await rollsBack(stack, view, hash);
                 const told = ["get", "events", "--field-selector=reason=Restoring,type=Warning", "-o", "yaml"];
-                assert.match(
-                    await stack.kubectl(...told),
-                    /restoring backup infra-etcd-cluster\/[0-9a-f]+\/\d{8}T\d{6}Z-/,
-                );
+                assert.match(await stack.kubectl(...told), /restoring backup:\d{8}T\d{6}Z-/);
                 const exec = ["exec", `${stack.name}-0`, "-c", "etcd", "--", "/toolbox/ls", "/var/run/etcd"];
                 assert.doesNotMatch(await stack.kubectl(...exec), /backup-/, "the file was not deleted");
                 const log = await stack.kubectl("logs", `job/${stack.name}-restore`, "--all-containers");
@@ -63,8 +60,7 @@ async function isRefused(stack: EtcdStack): Promise<void> {
     await stack.configure({ recoverFrom: 0, recoverSnapshot: "backup:2001-01-01T00:00:00Z" });
     const { ok, text, told } = await stack.up();
     assert.equal(ok, false, text);
-    const why =
-        /not restored: no verified backup of infra-etcd-cluster was taken at or before 20010101T000000Z; .*Nothing was changed/;
+    const why = /not restored: no verified backup matches backup:2001-01-01T00:00:00.000Z.*Nothing was changed/;
     assert.ok(
         told.some((line) => why.test(line)),
         text,
@@ -96,7 +92,7 @@ async function rollsBack(stack: EtcdStack, view: EtcdView, hash: string): Promis
     // The writer would continue in the restored cluster, so it ends when the rollback has stopped its writes.
     const isStopped = async () => /NOSPACE/.test(JSON.stringify(await alarms(view)));
     const [output] = await Promise.all([
-        typed(stack, confirm.replace("BACKUP-NAME@CLUSTER-ID", first)),
+        typed(stack, confirm.replace("SOURCE@CLUSTER-ID", first)),
         waitFor("the alarm", isStopped, { limit: 600, interval: 500 }).then(() => writer.stop()),
     ]);
     await hasRolledBack(view);

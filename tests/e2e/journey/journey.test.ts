@@ -161,14 +161,13 @@ describe("a cluster with 60 MB of data", function () {
     it("is restored with the same data after all volumes were lost", async () => {
         application.stop();
         await loseAllVolumes(stack);
-        await repaired(stack, "all-volumes-lost", stack.name, "logins-outdated");
+        await repaired(stack, "all-volumes-lost");
         await view.complete(3);
         assert.equal(await hashOfData(view), hash);
         await view.sameData();
     });
 
-    it("gets its applications' logins back, and then has nothing left to change", async () => {
-        await repaired(stack, "logins-outdated");
+    it("has nothing left to change", async () => {
         const last = await stack.upped();
         assert.deepEqual(changed(last), {});
         assert.doesNotMatch(last.text, /etcd is (down|degraded)/);

@@ -47,3 +47,9 @@ export const unsetRestore = (stack: EtcdStack) =>
 /** Runs the documented commands for a new stack, in which one key and one update restore a source. */
 export const restoreIntoNewStack = (stack: EtcdStack, source = "backup:latest") =>
     typed(stack, runbook("Restore", "docs/config-procedures.md")[0]!.replace("backup:latest", source));
+
+/** Whether the command has written a request that a restore Job is to carry out. */
+export async function hasRequestedRestore(stack: EtcdStack): Promise<boolean> {
+    const field = "jsonpath={.data.backup} {.data.valid-for}";
+    return /^\S+ \d+$/.test(await stack.kubectl("get", "configmap", `${stack.name}-recovery-command`, "-o", field));
+}

@@ -142,7 +142,7 @@ export const DISKS: Case[] = [
             await world.stack.configure({ recoverFrom: 1, recoverSnapshot: "snapshot.db" });
             const held = await world.stack.up();
             assert.equal(held.ok, false);
-            assert.match(held.text, /RECOVERY from ordinal 1 is blocked: .*snapshot.db does not exist/);
+            assert.match(held.text, /snapshot.db does not exist on \S+-1\./);
             await putSnapshot(world, 1, file);
             await world.stack.upped();
             await renewed(world, [0, 1, 2]);
