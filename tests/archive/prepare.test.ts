@@ -19,6 +19,7 @@ import {
     type Request,
 } from "../support/archive/prepare";
 import { base64 } from "../support/shell/client";
+import { TestCa } from "../support/shell/tls";
 
 const ETCD_34 = Object.keys(OTHER_ETCDS).find((each) => each.startsWith("3.4."))!;
 const MEBI = 2 ** 20;
@@ -103,9 +104,21 @@ describe("preparing a restore", () => {
                 const clients = [...Array(6).keys()].flatMap((each) => clientLines(`app-${each}`, "word"));
                 const prepared = preparation({ snapshot, stack, clients, env: { ETCD_BCRYPT_COST: "13" } });
                 assert.equal(await prepared.prepare(), undefined);
-                const leases = `. "$SCRIPTS_DIR/backup/lib/bolt.sh"; bolt_values "$WORK_DIR/proof/member/snap/db" lease`;
-                const stdout = await must([`${stack.bin}/sh`, "-c", leases], { env: prepared.environment });
-                assert.equal(stdout.match(/^ \d/gm)?.length, 1);
+                assert.equal(await prepared.countLeases(), 1);
+            });
+
+            it("checks the logins in a cluster that requires client certificates", async () => {
+                const stack = await cluster(version);
+                const ca = await TestCa.make();
+                const files = await ca.sign({ commonName: "set", dnsNames: [], ipAddresses: ["127.0.0.1"] });
+                for (const [name, text] of Object.entries(files)) {
+                    fs.writeFileSync(path.join(stack.directory, name), text);
+                }
+                const request = { snapshot: await saveSnapshot(stack), stack, clients: clientLines("app", "word") };
+                const prepared = preparation({ ...request, env: { TLS_DIR: stack.directory, LIVE_SECONDS: "5" } });
+                assert.equal(await prepared.prepare(), undefined);
+                await prepared.serve();
+                assert.equal(await prepared.check(prepared.secureUrl), undefined);
             });
 
             it("shrinks a source that its history makes larger than the quota", async () => {
@@ -336,6 +349,14 @@ describe("preparing a restore", () => {
             await restore(request);
         });
 
+        it("a user whose name is not UTF-8, instead of keeping it under another name", async () => {
+            const stack = await cluster();
+            const request = { snapshot: await saveSnapshot(stack), stack, isServing: true };
+            const add = `etcdctl --endpoints="$1" --user="root:$2" user add "$(printf 'caf\\351'):secret"`;
+            await must([`${stack.bin}/sh`, "-c", add, "sh", stack.url(), stack.password], { env: { PATH: stack.bin } });
+            assert.match((await preparation(request).prepare())!, /^login: cannot keep user "caf.*--users$/);
+        });
+
         it("a source from a newer etcd, with the version that fits", async () => {
             const { snapshot } = await production(NEWEST_ETCD);
             const prepared = preparation({ snapshot, stack: await cluster(), env: { DESIRED_VERSION: ETCD } });
@@ -389,9 +410,9 @@ describe("preparing a restore", () => {
                 assert.equal(await prepared.prepare(), undefined);
                 return prepared.check(stack.url());
             };
-            assert.match((await failureAtStack())!, /^login: the data is restored, but user web cannot log in/);
+            assert.match((await failureAtStack())!, /^login: user web cannot log in/);
             await stack.call("auth/disable");
-            assert.match((await failureAtStack())!, /auth should be on, and is not/);
+            assert.match((await failureAtStack())!, /auth is off, and should be on/);
         });
     });
 });

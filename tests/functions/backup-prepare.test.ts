@@ -9,6 +9,7 @@ import { clock, step } from "../support/shell/backup-step";
 
 const SNAPSHOT = gunzipSync(fs.readFileSync(path.join(__dirname, "../support/fixtures/etcd-3.5.db.gz")));
 const DOWNLOADED = { downloaded: "yes", fetched: "yes" };
+const ETCD_34 = "etcd() { echo 'etcd Version: 3.4.45'; };";
 const SERVING = "facts_set serving live;";
 
 /** Prepares a healthy snapshot of etcd 3.5 and checks the logins, except for the stubs that `code` replaces. */
@@ -19,7 +20,7 @@ function prepare(code = "", facts: Record<string, string> = DOWNLOADED) {
         .with({ QUOTA_BYTES: "1000", DESIRED_VERSION: "3.6.1" })
         .has("secrets/root-password/password", 'a "b"').run(`
         ${clock(150)}
-        exec 3>&1
+        enabled=true
         timeout() { if [ "$1" = -k ]; then shift 2; fi; shift; "$@"; }
         no() { echo "$1" >&2; return 1; }
         date() { echo 1767225602; }
@@ -43,6 +44,7 @@ function prepare(code = "", facts: Record<string, string> = DOWNLOADED) {
         logged_in() { cluster "$@"; }
         cluster() {
             case $* in
+                *'auth status'*) echo "{\\"enabled\\":$enabled,\\"authRevision\\":4}" ;;
                 *--from-key*) echo '{"header":{"revision":9},"count":3}' ;;
                 *'user list'*) echo '{"header":{},"users":["ops","root"]}' ;;
                 *'snapshot save'*) cp "$PREPARED_DATABASE" "$SNAPSHOT" ;;
@@ -85,10 +87,7 @@ describe("preparing a source for a restore", () => {
 
     it("logs in only to the restored cluster, never to the temporary etcd", () => {
         const { shell } = prepare();
-        assert.deepEqual(shell.file("data/etcdctl")!.split("\n"), [
-            "anonymous --endpoints=url",
-            "root --endpoints=url",
-        ]);
+        assert.deepEqual(new Set(shell.file("data/etcdctl")!.split("\n")), new Set(["root --endpoints=url"]));
         assert.doesNotMatch(shell.file("data/requests")!, /authenticate/);
     });
 
@@ -162,15 +161,22 @@ describe("preparing a source for a restore", () => {
     });
 
     it("waits for the restored member to start, but not for a rejected password or after place.sh has ended", () => {
-        const starting = `anonymous() { if [ $slept = 0 ]; then no starting; else no 'user name is empty'; fi; }`;
+        const starting = `logged_in() { if [ $slept = 0 ]; then no starting; else cluster "$@"; fi; }`;
         assert.deepEqual(prepare(starting).result, succeeded(["sleep"]));
         assert.deepEqual(prepare("logged_in() { no 'authentication failed'; }").result.out, []);
         assert.deepEqual(prepare("logged_in() { facts_set ended yes; no busy; }").result.out, []);
     });
 
-    it("checks no login if the stack has auth off", () => {
-        const { shell, result } = prepare("AUTH=off; anonymous() { :; }");
-        assert.deepEqual([result, shell.file("data/etcdctl")], [succeeded(), "anonymous --endpoints=url"]);
+    it("turns auth off in a second run of etcd, in which no lease has expired yet, and then checks no login", () => {
+        const { shell, result } = prepare(`AUTH=off enabled=false; etcd() { echo "$1" >>"$DATA_ROOT/requests"; }`);
+        assert.deepEqual([result, shell.file("data/etcdctl")], [succeeded(), "root --endpoints=url"]);
+        assert.match(shell.file("data/requests")!, /kv\/range.*--data-dir.*auth\/disable/s);
+    });
+
+    it("tells by an anonymous request whether etcd 3.4 has auth on", () => {
+        assert.deepEqual(prepare(`${ETCD_34} enabled=false`).result, succeeded());
+        assert.deepEqual(prepare(`${ETCD_34} AUTH=off; anonymous() { :; }`).result, succeeded());
+        assert.equal(prepare(`${ETCD_34} anonymous() { no busy; }`).result.failed, "login: busy");
     });
 
     const DAMAGE = `dd if=/dev/zero of="$PREPARED_DATABASE" bs=1k count=1 conv=notrunc 2>/dev/null`;
@@ -208,9 +214,14 @@ describe("preparing a source for a restore", () => {
             `${SERVING} logged_in() { cluster "$@"; : >"$SNAPSHOT"; }`,
             /^login: cannot keep .*snapshot cannot be read/,
         ],
-        ["the restored member never answers", "anonymous() { no busy; }", /^login: the data is restored, but busy/],
-        ["root cannot log in", "logged_in() { no busy; }", /^login: .* user root cannot log in: busy/],
-        ["auth is on, but should be off", "AUTH=off", /^login: .* auth should be off/],
+        ["the restored member never answers", "logged_in() { no busy; }", /^login: busy/],
+        ["root cannot log in", clusterFailing("user get"), /^login: user root cannot log in: busy/],
+        ["auth is on, but should be off", "AUTH=off", /^login: auth is on, and should be off/],
+        [
+            "auth cannot be turned off",
+            `AUTH=off; answer() { if [ -n "$(facts_get keys)" ] && [ "$1" = auth/disable ]; then refuse; else ok; fi; }`,
+            /^login: cannot turn auth off: refused/,
+        ],
     ] as const) {
         it(`tells place.sh when ${what}`, () => {
             const { result } = prepare(code);

@@ -55,6 +55,7 @@ export const clientLines = (name: string, password = "-"): string[] => [
 export class Preparation {
     readonly directory: string;
     readonly url: string;
+    readonly secureUrl = "https://127.0.0.1:2378";
     private readonly address = newAddress();
     private readonly children: ChildProcess[] = [];
     private log = "";
@@ -115,9 +116,15 @@ export class Preparation {
         return this.outcome("prepared");
     }
 
-    /** Starts the prepared data as a member does, with simple tokens. */
+    /** Starts the prepared data as a member does, with simple tokens. With TLS_DIR, `secureUrl` requires a client certificate. */
     async serve(): Promise<void> {
-        const urls = [`--listen-client-urls=${this.url}`, `--advertise-client-urls=${this.url}`];
+        const tls = this.request.env?.TLS_DIR;
+        const listened = tls ? `${this.url},${this.secureUrl}` : this.url;
+        const urls = [`--listen-client-urls=${listened}`, `--advertise-client-urls=${this.url}`];
+        if (tls) {
+            urls.push(`--cert-file=${tls}/tls.crt`, `--key-file=${tls}/tls.key`);
+            urls.push("--client-cert-auth", `--trusted-ca-file=${tls}/ca.crt`);
+        }
         const flags = [`--data-dir=${this.directory}/work/proof`, `--listen-peer-urls=http://${this.address}:2380`];
         this.spawn("etcd", ["--name=set-0", "--log-level=error", ...urls, ...flags], {});
         await waitFor("the restored etcd", async () => (await fetch(`${this.url}/health`)).ok, { limit: 60 });
@@ -127,6 +134,12 @@ export class Preparation {
     check(url = this.url): Promise<string | undefined> {
         this.setFact("restored", url);
         return this.outcome("checked");
+    }
+
+    /** The number of leases in the prepared data. A running etcd would let them expire. */
+    async countLeases(): Promise<number> {
+        const code = `. "$SCRIPTS_DIR/backup/lib/bolt.sh"; bolt_values "$WORK_DIR/proof/member/snap/db" lease | wc -l`;
+        return Number(await must([`${this.request.stack.bin}/sh`, "-c", code], { env: this.environment }));
     }
 
     /** All three steps, which must succeed. */

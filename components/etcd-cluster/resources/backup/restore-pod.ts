@@ -14,7 +14,7 @@ import { resolved, type Options, type OptionsIn } from "../../settings/options";
 import { loginsVariable, userListVolume, type Logins } from "../clients/logins";
 import { scriptContainer, type JobPod } from "../pods/job-pod";
 import { jobEnvironment, POD_UID, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
-import { variables, type Variables } from "../pods/variables";
+import { variableOf, variables, type Variables } from "../pods/variables";
 import { scriptMounts, TOKEN_MOUNT, tokenVolume } from "../pods/volumes";
 import { PROGRAM_MOUNT, programVolume } from "./archiver-bundle";
 import { courier, programContainer, programTools } from "./archiver-containers";
@@ -40,7 +40,7 @@ const REPLAY_SECONDS = 3 * 3600;
 /** A backstop for the scripts' timeouts: an hour each to prepare, to stop a serving cluster and to start, besides a replay or an upload. */
 export const RESTORE_DEADLINE_SECONDS = 3 * 3600 + REPLAY_SECONDS;
 
-const POD_KEYS = [...RESTORING_KEYS, "backup", "recoverStore"] as const;
+const POD_KEYS = [...RESTORING_KEYS, "backup", "recoverStore", "etcdFlags"] as const;
 type PodOptions = OptionsIn<typeof POD_KEYS>;
 
 export interface Restore {
@@ -81,6 +81,8 @@ function buildPod(options: PodOptions, token: pulumi.Input<string>, restore: Res
             DESIRED_VERSION: options.images.version,
             TESTED_VERSIONS: Object.values(TESTED_VERSIONS).join(" "),
             SOURCE_USERS: "no",
+            // The temporary etcd hashes the clients' passwords, and the hash decides what each later login costs.
+            [variableOf("bcrypt-cost")]: options.etcdFlags["bcrypt-cost"],
         }),
     ]);
     const pod = {

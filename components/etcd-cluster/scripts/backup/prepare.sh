@@ -57,7 +57,7 @@ main() {
     if [ -z "$(facts_get restored)" ]; then prepare; fi
     await_fact restored
     facts_set doing 'checking the logins'
-    live_check_logins "$(facts_get restored)" || step_fail login "the data is restored, but $CTL_ERROR. Run etcd-cluster doctor"
+    live_check_logins "$(facts_get restored)" || step_fail login "$CTL_ERROR"
     facts_set checked yes
 }
 
@@ -82,6 +82,7 @@ prepare() {
     gateway_count_keys || step_fail restore "cannot count the source's keys: $CTL_ERROR"
     facts_set keys "$(gateway_number count)"
     settle_logins
+    if [ "$AUTH" = off ]; then turn_auth_off; fi
     trim_wal
     facts_set prepared yes
 }
@@ -128,7 +129,7 @@ choose_users() {
     users_read_database "$PREPARED_DATABASE" >"$SOURCE_RECORDS" || step_fail restore "cannot read the source's users. Choose another source"
     : >"$CLUSTER_RECORDS"
     if [ -n "$(facts_get serving)" ]; then
-        read_cluster "$(facts_get serving)"
+        read_cluster_names "$(facts_get serving)"
         if keeps_own_users; then
             from=cluster records=$CLUSTER_RECORDS
             read_cluster_passwords "$(facts_get serving)"
@@ -140,8 +141,8 @@ choose_users() {
     facts_set users-left-out "$(users_names_beyond "$DESIRED_RECORDS" "$SOURCE_RECORDS" "$CLUSTER_RECORDS")"
 }
 
-# read_cluster URL: records the size of the serving cluster, and writes the names of its users and roles to CLUSTER_RECORDS.
-read_cluster() {
+# read_cluster_names URL: records the size of the serving cluster, and writes the names of its users and roles to CLUSTER_RECORDS.
+read_cluster_names() {
     facts_set doing 'reading the users of the cluster'
     if live_retry live_record_size "$1" && live_retry live_read_names "$1" "$CLUSTER_RECORDS"; then return 0; fi
     step_fail login "cannot read the users of the cluster at $1: $CTL_ERROR. Run etcd-cluster doctor"
@@ -208,17 +209,11 @@ measure_database() {
     facts_set bytes "$(gateway_number dbSize)"
 }
 
-# settle_logins: applies DESIRED_RECORDS and AUTH, stops etcd, and checks what it has stored. A refused user is named first.
+# settle_logins: applies DESIRED_RECORDS, stops etcd, and checks what it has stored. A refused user is named first.
 settle_logins() {
     local error=''
     facts_set doing 'setting the users and roles'
     users_requests "$SOURCE_RECORDS" "$DESIRED_RECORDS" >"$SCRATCH_DIR/requests"
-    if [ "$AUTH" = off ]; then
-        echo 'auth/disable {}' >>"$SCRATCH_DIR/requests"
-        # When auth is turned on later, the members would take a root that they have not created for an intruder's.
-        if ! grep -Eq '^user "root"( |$)' "$CLUSTER_RECORDS"; then echo 'auth/user/delete {"name":"root"}' >>"$SCRATCH_DIR/requests"; fi
-        file_write "$WORK_DIR/proof/unprotected" yes
-    fi
     gateway_send "$SCRATCH_DIR/requests" || error=$CTL_ERROR
     stop_etcd
     if [ "$error" != 'no answer from etcd' ]; then check_stored_users; fi
@@ -233,6 +228,17 @@ check_stored_users() {
     if [ -z "$differing" ]; then return 0; fi
     if [ "$(facts_get users-from)" = source ]; then step_fail login "etcd did not accept the changes to $differing. Choose another source"; fi
     step_fail login "cannot keep $differing as in the cluster: etcd accepts a password hash only from 3.5 on, and only names in UTF-8. Delete them with etcd-cluster etcdctl and add them again after the restore, or take the source's users with etcd-cluster restore --users"
+}
+
+# turn_auth_off: starts etcd again for this, so that no lease has expired by the time that etcd can revoke it.
+turn_auth_off() {
+    echo 'auth/disable {}' >"$SCRATCH_DIR/requests"
+    # When auth is turned on later, the members would take a root that they have not created for an intruder's.
+    if ! grep -Eq '^user "root"( |$)' "$CLUSTER_RECORDS"; then echo 'auth/user/delete {"name":"root"}' >>"$SCRATCH_DIR/requests"; fi
+    start_etcd
+    gateway_send "$SCRATCH_DIR/requests" || step_fail login "cannot turn auth off: $CTL_ERROR"
+    stop_etcd
+    file_write "$WORK_DIR/proof/unprotected" yes
 }
 
 # stop_etcd: stops the temporary etcd. If etcd has to be killed, its WAL still has the changes.

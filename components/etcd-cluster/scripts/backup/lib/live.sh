@@ -53,14 +53,22 @@ live_read_users() {
     users_read_database "$SNAPSHOT" >"$2" && rm "$SNAPSHOT"
 }
 
-# live_has_desired_auth URL: whether an anonymous read fares as AUTH says. Fails with CTL_ERROR.
+# live_has_desired_auth URL: whether auth is as AUTH says. With client certificates no request is anonymous, because etcd takes the
+# common name for the user. So a read decides only on etcd 3.4, which cannot be asked. Fails with CTL_ERROR.
 live_has_desired_auth() {
-    case $AUTH:$(etcd_anonymous_read "$1") in
-        *:unknown) CTL_ERROR=$(etcd_ctl_error) ;;
-        off:allowed | on:refused) return 0 ;;
-        *) CTL_ERROR="auth should be $AUTH, and is not" ;;
-    esac
-    return 1
+    local actual=off
+    if [ "$(facts_get minor)" != 3.4 ]; then
+        live_query "$1" auth status || return 1
+        if grep -q '"enabled":true' "$SCRATCH_DIR/live"; then actual=on; fi
+    elif ! etcd_ctl_anonymous "$1" user list; then
+        CTL_ERROR=$(etcd_ctl_error)
+        case $CTL_ERROR in
+            *'user name is empty' | *'user name not found' | *'permission denied') actual=on ;;
+            *) return 1 ;;
+        esac
+    fi
+    CTL_ERROR="auth is $actual, and should be $AUTH"
+    [ "$actual" = "$AUTH" ]
 }
 
 # live_logs_in URL USER PASSWORD: whether the user can log in. Every user may read its own roles. Fails with CTL_ERROR.
