@@ -100,9 +100,11 @@ describe("reading continuous backups", function () {
             const times: number[][] = [[], []];
             for (let round = 0; round < ROUNDS; round++) {
                 for (const [index, pod] of pods.entries()) {
+                    const source = index === 0 ? String(revision) : `archive:${revision}`;
+                    const query = index === 0 ? "compare" : "keys";
                     const dryRun = async () => {
-                        const [{ name }] = await pod.query(["resolve", String(revision), "none"]);
-                        assert.equal((await pod.query(["compare", name, btoa("one")])).length, 1);
+                        const [{ name }] = await pod.query(["resolve", source, "none"]);
+                        assert.equal((await pod.query([query, name, btoa("one")])).length, 1);
                     };
                     times[index]!.push(await secondsFor(dryRun));
                 }
@@ -127,7 +129,7 @@ describe("reading continuous backups", function () {
                 const questions = {
                     "backup list": [["backups", "newest", "b2"], ["windows"]],
                     "restore --to TIME --dry-run": [["resolve", `archive:${time}`, "b2"]],
-                    "history --since 1h": [["history", btoa("a"), "b2", String(end - HOUR)]],
+                    "history --since 1h": [["history", btoa("a"), "b2", String(end - HOUR), "key"]],
                 };
                 for (const [name, commands] of Object.entries(questions)) {
                     const rounds: Cost[][] = [];
