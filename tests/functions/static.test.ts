@@ -153,6 +153,10 @@ describe("every script", () => {
     // A single-quoted constant cannot contain external input.
     rule("never evaluates text as code", files, (file) => matches(codeOf(file), /\beval\b.*|\bsh -c (?!'[^']*' ).*/g));
 
+    rule("starts no program from awk, which would need the /bin/sh that the etcd image lacks", files, (file) =>
+        matches(textOf(file), /\| *getline\b|\bsystem\(/g),
+    );
+
     rule("sets no ETCD_ variable", files, (file) => matches(textOf(file), /\bETCD_\w+=/g));
 
     /** For each accessor, an argument for which every field has a value. It prints nothing for a field that it does not know. */

@@ -8,65 +8,79 @@
 #   bucket          root page (8), sequence (8); if the root is 0, the bucket's only page follows inline
 
 BOLT_SECONDS=120                          # the branches of a damaged file may lead to the same pages again and again
+BOLT_MAX_DEPTH=8
+BOLT_MAX_OVERFLOW=1024
+BOLT_MAGIC=3977042669                     # 0xed0cdaed
 
 # bolt_values FILE BUCKET [KEY]: prints each value, or that of KEY, as a line of decimal bytes. Fails if the tree is damaged.
 bolt_values() {
-    # shellcheck disable=SC2016 # an awk program
-    timeout "$BOLT_SECONDS" env FILE="$1" awk -v bucket="$2" -v key="${3:-}" '
-        function load(id, count, page,    command, size, i) {
-            command = sprintf("dd if=\"$FILE\" bs=%d skip=%d count=%d 2>/dev/null | od -An -v -tu1", pageSize, id, count)
-            size = 0
-            while ((command | getline) > 0) for (i = 1; i <= NF; i++) page[size++] = $i
-            close(command)
-            if (size < count * pageSize) exit 1
-        }
-        function number(page, at, size,    value) {
+    local file="$1" bucket="$2" key="${3:-}" since page_size meta=0
+    since=$(clock_now)
+    page_size=$(bolt_number "$file" 24 4) || return 1
+    if [ "$(bolt_number "$file" 16 4)" != "$BOLT_MAGIC" ] || [ "$page_size" -lt 512 ] || [ "$page_size" -gt 65536 ]; then return 1; fi
+    # Commits alternate between the two meta pages. Each has its root at byte 32, and its transaction at byte 64.
+    if [ "$(bolt_number "$file" $((page_size + 64)) 8)" -gt "$(bolt_number "$file" 64 8)" ]; then meta=$page_size; fi
+    bolt_visit "$(bolt_number "$file" $((meta + 32)) 8)" buckets 0
+}
+
+# bolt_number FILE OFFSET BYTES: prints the unsigned number at that place. Fails beyond the file's end.
+bolt_number() {
+    dd if="$1" bs=1 skip="$2" count="$3" 2>/dev/null | od -An -v -tu1 |
+        awk -v size="$3" '{ for (i = NF; i > 0; i--) value = value * 256 + $i } END { if (NF != size) exit 1; printf "%.0f\n", value }'
+}
+
+# bolt_visit PAGE buckets|values DEPTH: prints the values below that page. It reads the variables of bolt_values. The shell follows the
+# pages, because awk starts programs through /bin/sh, which the etcd image lacks.
+bolt_visit() {
+    local overflow kind rest found="$SCRATCH_DIR/bolt-$3"
+    if [ "$3" -gt "$BOLT_MAX_DEPTH" ] || clock_elapsed "$since" "$BOLT_SECONDS"; then return 1; fi
+    overflow=$(bolt_number "$file" $(($1 * page_size + 12)) 4) || return 1
+    if [ "$overflow" -gt "$BOLT_MAX_OVERFLOW" ]; then return 1; fi
+    dd if="$file" bs="$page_size" skip="$1" count=$((overflow + 1)) 2>/dev/null | od -An -v -tu1 |
+        bolt_parse_page "$1" "$2" $(((overflow + 1) * page_size)) >"$found" || return 1
+    while read -r kind rest; do
+        if [ "$kind" = value ]; then echo "$rest"; else bolt_visit "$rest" "$kind" $(($3 + 1)) || return 1; fi
+    done <"$found"
+}
+
+# bolt_parse_page ID buckets|values BYTES: reads a page as decimal bytes. Prints `value BYTE...` for each value that bolt_values wants,
+# and `buckets ID` or `values ID` for each further page.
+bolt_parse_page() {
+    awk -v id="$1" -v holds="$2" -v expected="$3" -v bucket="$bucket" -v key="$key" '
+        function number(at, size,    value) {
             for (value = 0; size-- > 0; ) value = value * 256 + page[at + size]
             return value
         }
-        function text(page, from, to, format,    result) {
+        function text(from, to, format,    result) {
             while (from < to) result = result sprintf(format, page[from++] + 0)
             return result
         }
-        function visit(id, inBucket, depth,    page, overflow) {
-            load(id, 1, page)
-            overflow = number(page, 12, 4)
-            if (number(page, 0, 8) != id || overflow > MAX_OVERFLOW || depth > MAX_DEPTH) exit 1
-            if (overflow) load(id, 1 + overflow, page)
-            walk(page, 0, inBucket, depth + 1)
-        }
-        function walk(page, start, inBucket, depth,    flags, at) {
-            flags = number(page, start + 8, 2)
+        function walk(start, kind,    flags, at) {
+            flags = number(start + 8, 2)
             if (flags != BRANCH && flags != LEAF) exit 1
-            for (at = start + 16; at <= start + 16 * number(page, start + 10, 2); at += 16) {
-                if (flags == BRANCH) visit(number(page, at + 8, 8), inBucket, depth)
-                else element(page, at, inBucket, depth)
+            for (at = start + 16; at <= start + 16 * number(start + 10, 2); at += 16) {
+                if (flags == BRANCH) printf "%s %.0f\n", kind, number(at + 8, 8)
+                else element(at, kind)
             }
         }
-        function element(page, at, inBucket, depth,    from, value, end, name) {
-            from = at + number(page, at + 4, 4)
-            value = from + number(page, at + 8, 4)
-            end = value + number(page, at + 12, 4)
-            if (!((end - 1) in page)) exit 1
-            name = text(page, from, value, "%c")
-            if (inBucket) {
-                if (key == "" || name == key) print text(page, value, end, " %d")
+        function element(at, kind,    from, value, end, name) {
+            from = at + number(at + 4, 4)
+            value = from + number(at + 8, 4)
+            end = value + number(at + 12, 4)
+            if (end > count) exit 1
+            name = text(from, value, "%c")
+            if (kind == "values") {
+                if (key == "" || name == key) print "value" text(value, end, " %d")
             } else if (name == bucket) {
-                if (number(page, value, 8)) visit(number(page, value, 8), 1, depth)
-                else walk(page, value + 16, 1, depth)
+                if (number(value, 8)) printf "values %.0f\n", number(value, 8)
+                else walk(value + 16, "values")
             }
         }
-        BEGIN {
-            BRANCH = 1; LEAF = 2; MAX_DEPTH = 8; MAX_OVERFLOW = 1024
-            MAGIC_AT = 16; PAGE_SIZE_AT = 24; ROOT_AT = 32; TRANSACTION_AT = 64
-            pageSize = 512
-            load(0, 1, first)
-            pageSize = number(first, PAGE_SIZE_AT, 4)
-            if (text(first, MAGIC_AT, MAGIC_AT + 4, "%02x") != "edda0ced" || pageSize < 512 || pageSize > 65536) exit 1
-            # Commits alternate between the two meta pages.
-            load(1, 1, second)
-            if (number(second, TRANSACTION_AT, 8) > number(first, TRANSACTION_AT, 8)) visit(number(second, ROOT_AT, 8), 0, 0)
-            else visit(number(first, ROOT_AT, 8), 0, 0)
+        BEGIN { BRANCH = 1; LEAF = 2 }
+        { for (i = 1; i <= NF; i++) page[count++] = $i }
+        END {
+            if (count != expected || number(0, 8) != id) exit 1
+            walk(0, holds)
         }'
 }
 
