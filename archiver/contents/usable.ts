@@ -51,7 +51,7 @@ export async function fetchUsableAmong(all: Contents[], choose: (history: Conten
     return results;
 }
 
-export const missingKey = (fingerprint: string): string =>
+const missingKey = (fingerprint: string): string =>
     `files are encrypted with the key of fingerprint ${fingerprint}, which the Secret of backup.encryptionKeySecret lacks. Add that key to it under any name`;
 
 export function findDamage({ name, sizes }: Backup, manifest?: Manifest, noun = "base"): string | undefined {

@@ -1,5 +1,5 @@
 /** `backup list`: this cluster's history in the store, and how much the store has of other clusters. */
-import type { ListedBackup, ListedWindow } from "../../../archiver/contract";
+import type { ListedBackup } from "../../../archiver/contract";
 import { windowTable } from "../../backups/archive-state";
 import { all, listWindows, previousClusterIds, query, recordedClusterId, withStore } from "../../backups/archiver";
 import { findBackupResults } from "../../backups/results";
@@ -25,50 +25,43 @@ export async function listBackups(cluster: Cluster, options: ListOptions): Promi
         }
         const isJson = options.output === "json";
         const backups = await all(query(view, "backups", [isJson ? "all" : "newest", ...clusterIds]));
-        if (isJson) {
-            print(options, backups, "");
-        } else {
-            printHistory(cluster, options, backups, await listWindows(view), clusterIds[0] === "none");
-        }
         warnAboutMissing(view, backups);
+        if (isJson) {
+            return print(options, backups, "");
+        }
+        // A stack without a cluster ID may restore any cluster of its name, so it sees them all.
+        const isShown = (each: ListedBackup) =>
+            options.all || each.isOwn || (clusterIds[0] === "none" && each.cluster === cluster.name);
+        const ids = new Set(backups.filter(isShown).map(({ clusterId }) => clusterId));
+        printBackups(cluster, options, backups, ids);
+        // Without the archiver's notes, this may take minutes.
+        const windows = (await listWindows(view)).filter(({ clusterId }) => ids.has(clusterId));
+        if (windows.length > 0) {
+            print(options, undefined, `\nContinuous backups:\n${windowTable(windows)}`);
+            log(`- to restore a point in a window: ${cluster.command("restore --to TIME")}`);
+        }
     });
     return EXIT.ok;
 }
 
-/** A stack without a cluster ID may restore any cluster of its name, so it sees them all. */
-function printHistory(
-    cluster: Cluster,
-    options: ListOptions,
-    backups: ListedBackup[],
-    windows: ListedWindow[],
-    isNew: boolean,
-): void {
-    const ids = new Set(
-        backups
-            .filter((each) => options.all || each.isOwn || (isNew && each.cluster === cluster.name))
-            .map(({ clusterId }) => clusterId),
-    );
+/** Prints the backups of these cluster IDs, and counts the other IDs. */
+function printBackups(cluster: Cluster, options: ListOptions, backups: ListedBackup[], ids: Set<string>): void {
     const shown = backups.filter(({ clusterId }) => ids.has(clusterId));
-    const shownWindows = windows.filter(({ clusterId }) => ids.has(clusterId));
     if (shown.length === 0) {
         log(
             "- the store has no verified backup of this cluster. If you expected one, check the bucket and its prefix.",
         );
     } else {
-        const archive = shownWindows.length > 0 ? `\nContinuous backups:\n${windowTable(shownWindows)}` : "";
-        print(options, undefined, backupTable(shown) + archive);
+        print(options, undefined, backupTable(shown));
         log(`- to restore one: ${cluster.command("restore SOURCE")}`);
         log("- for all fields, and all snapshots that continuous backups have taken, add -o json");
-    }
-    if (shownWindows.length > 0) {
-        log(`- to restore a point in a window: ${cluster.command("restore --to TIME")}`);
     }
     for (const { name } of shown.filter(({ manifest }) => !manifest)) {
         log(
             `warning: the manifest of ${name} cannot be read, or is not a JSON object. That backup may be damaged, or in a cold storage class`,
         );
     }
-    const others = new Set(backups.map(({ clusterId }) => clusterId).filter((id) => !ids.has(id))).size;
+    const others = new Set(backups.map(({ clusterId }) => clusterId)).size - ids.size;
     if (others > 0) {
         log(
             `- the store also has backups of ${others} other cluster ID${others === 1 ? "" : "s"}: ${cluster.command("backup list --all")}`,

@@ -5,11 +5,14 @@ import * as fs from "fs";
 
 import { formatPointName } from "../../../archiver/catalogue/names";
 import { choose, listNewestPoints } from "../../../archiver/choice/choose";
+import { offeringPreceding } from "../../../archiver/choice/damage";
 import { describePoint } from "../../../archiver/choice/origin";
 import { chooseAndRecord } from "../../../archiver/commands/restore";
+import { BrokenSegment, Damage } from "../../../archiver/contents/segments";
 import { readFact } from "../../../archiver/facts";
 import { NotRestorable } from "../../../archiver/replay/target";
 import { call, inStore } from "../../../archiver/store/client";
+import { StoreError } from "../../../archiver/store/wire";
 import { workPath } from "../../../archiver/support";
 import { GeneratedHistory } from "../../support/archive/generated";
 import { useMemoryStore } from "../../support/archive/memory-store";
@@ -222,6 +225,26 @@ describe("the choice of a source", () => {
             backup("a1", 4.05, 102, { ...OURS, reason: "before a rollback" });
             assert.deepEqual(await offered("backup:latest", /safety backup/, "none"), [104, 100]);
             assert.equal(await revisionOf("backup:latest"), 104);
+        });
+
+        it("offers the preceding point if the replay finds damage, but not if the store is down", async () => {
+            backup("a1", 1, 50);
+            await archive("a1", 100, [3, 4, 5, 6]);
+            const choice = await choose("backup:latest", ["a1"]);
+            const failing = (error: Error) => offeringPreceding(choice, () => Promise.reject(error));
+            const [first, , third] = choice.archive.histories[0]!.segments;
+            for (const [error, revision] of [
+                [new BrokenSegment("damaged", third), 104],
+                [new BrokenSegment("damaged", first), 100],
+                [new Damage("segments differ"), 100],
+                [new StoreError("read-back", "the base is damaged"), 50],
+            ] as const) {
+                await assert.rejects(
+                    failing(error),
+                    new RegExp(`The preceding good point is .*, revision ${revision}\\)$`),
+                );
+            }
+            await assert.rejects(failing(new StoreError("store", "down")), { message: "down" });
         });
 
         it("warns about a history that later failed its verification", async () => {

@@ -96,7 +96,7 @@ describe("the pod settings", () => {
 
     it("apply to members and Jobs alike", async () => {
         const { members, jobs, all } = await templates({ ...ALL_POD_SETTINGS, ...EVERY_POD });
-        assert.equal(all.length, 14);
+        assert.equal(all.length, 15);
         for (const { metadata, spec } of all) {
             const { "example.org/team": team, "example.org/cost-center": cost } = metadata.labels;
             assert.deepEqual([team, cost], ["databases", "4711"]);
@@ -118,7 +118,9 @@ describe("the pod settings", () => {
             containersOf(spec).forEach(({ name, resources }) =>
                 assert.equal(
                     resources.limits.cpu,
-                    ["etcd", "save", "verify", "prepare-backup"].includes(name) ? "2" : "500m",
+                    ["etcd", "save", "verify", "prepare-backup", "replay", "list-backups"].includes(name)
+                        ? "2"
+                        : "500m",
                     name,
                 ),
             );
@@ -145,16 +147,19 @@ describe("the pod settings", () => {
             const { labels } = inputs.metadata;
             const expected = { ...standard, "example.org/cost-center": "4711", "k8s-app": "infra-etcd-cluster" };
             assert.deepEqual({ ...labels, ...expected }, labels, name);
-            const component = type.endsWith(":Job") ? "rollout" : "etcd";
-            assert.equal(labels["app.kubernetes.io/component"], component, name);
-            assert.equal(labels.app, component === "etcd" ? "etcd" : "etcd-rollout", name);
+            const job = name === "etcd-restore-template" ? ["restore", "etcd-backup"] : ["rollout", "etcd-rollout"];
+            const roles = [labels["app.kubernetes.io/component"], labels.app];
+            assert.deepEqual(roles, type.endsWith(":Job") ? job : ["etcd", "etcd"], name);
         }
         const { members, jobs } = await templates();
         assert.equal(members.metadata.labels["app.kubernetes.io/version"], "3.6.16");
         assert.equal(members.metadata.labels["app.kubernetes.io/component"], "etcd");
-        assert.equal(jobs[0].metadata.labels["app.kubernetes.io/component"], "rollout");
+        assert.equal(jobs.at(-1).metadata.labels["app.kubernetes.io/component"], "rollout");
         const apps = [members, ...jobs].map(({ metadata: { labels } }) => [labels["k8s-app"], labels.app].join());
-        assert.deepEqual(apps, ["infra-etcd-cluster,etcd", "infra-etcd-cluster,etcd-rollout"]);
+        assert.deepEqual(
+            apps,
+            ["etcd", "etcd-backup", "etcd-rollout"].map((app) => `infra-etcd-cluster,${app}`),
+        );
     });
 
     it("give every container requests, a memory limit and a fully qualified image", async () => {
@@ -198,13 +203,13 @@ describe("the pod settings", () => {
                     annotations["linkerd.io/inject"],
                 ].join(),
             );
-        assert.deepEqual(await meshSettings({}), ["false,none,disabled", "false,none,disabled"]);
+        assert.deepEqual(await meshSettings({}), Array(3).fill("false,none,disabled"));
         const istio = await meshSettings({ podLabels: { "sidecar.istio.io/inject": "true" } });
-        assert.deepEqual(istio, ["true,,disabled", "true,,disabled"]);
+        assert.deepEqual(istio, Array(3).fill("true,,disabled"));
         const linkerd = await meshSettings({ podAnnotations: { "linkerd.io/inject": "enabled" } });
-        assert.deepEqual(linkerd, ["false,none,enabled", "false,none,enabled"]);
+        assert.deepEqual(linkerd, Array(3).fill("false,none,enabled"));
         const annotated = await meshSettings({ podAnnotations: { "sidecar.istio.io/inject": "true" } });
-        assert.deepEqual(annotated, [",,disabled", ",,disabled"]);
+        assert.deepEqual(annotated, Array(3).fill(",,disabled"));
     });
 
     it("let the cluster autoscaler evict the pods", async () => {
@@ -272,7 +277,7 @@ describe("the pod settings", () => {
                 ],
             },
         });
-        const [job] = jobs;
+        const job = jobs.at(-1);
         for (const { spec } of [members, job]) {
             assert.deepEqual(names(spec.initContainers), ["toolbox", "kubectl", "wait"]);
             const { securityContext, command } = spec.initContainers[1];
@@ -343,9 +348,10 @@ describe("the pod settings", () => {
             [
                 "toolbox,kubectl,etcd",
                 "toolbox,kubectl,own-volume",
-                "toolbox,kubectl,list-backups",
-                "toolbox,kubectl,fetch,prepare-backup,place",
+                "toolbox,kubectl,store-tools,list-backups,courier",
+                "toolbox,kubectl,prepare-backup,place",
                 "toolbox,kubectl,save,copy,verify,publish",
+                "toolbox,kubectl,etcd-tools,store-tools,replay,courier,prepare-backup,place",
                 "toolbox,kubectl,save,copy,verify,publish",
                 "toolbox,kubectl,gate",
                 "toolbox,kubectl,rollout,watch",
@@ -365,6 +371,8 @@ describe("the pod settings", () => {
         const all = [
             ...(await templates(EVERY_POD)).all,
             ...(await templates({ backup: { ...IN_BUCKET, recoveryWindow: "7d" } })).jobs.slice(1),
+            ...(await templates({ recoverStore: { s3: IN_BUCKET.s3, encryptionKeySecret: "key" } })).jobs,
+            ...(await templates({ recoverStore: { volume: "backups" } })).jobs,
             (await templates(ADOPTED)).members,
             ...(await templates(MIGRATING)).all,
         ];
