@@ -543,7 +543,7 @@ config:
   confirmEmptyCluster:
     default: ""
     description: |-
-      Confirms that a stack which has lost its namespace or all its state starts again without data. pulumi up prints the value, which works once.
+      Confirms that a stack starts without data, although it has had a cluster or its store may have backups. pulumi up prints the value, which works once.
       A change bootstraps an empty cluster, if the value matches and all volumes are empty.
   confirmKeptVolumes:
     default: ""

@@ -9,6 +9,7 @@ import { printKeys } from "./commands/prefix";
 import { printBackups, printPoint, printWindows } from "./commands/queries";
 import { record } from "./commands/record";
 import { restore } from "./commands/restore";
+import { survey } from "./commands/survey";
 import { END, EXIT_NOT_RESTORABLE, type Queries, type Query } from "./contract";
 import { NotRestorable } from "./replay/target";
 import { reportWaits } from "./store/client";
@@ -21,7 +22,7 @@ const QUERIES: { [Q in Query]: (...args: Queries[Q]["args"]) => Promise<void> } 
     history: printHistory,
     keys: printKeys,
 };
-const COMMANDS = { ...QUERIES, restore } as Record<string, (...args: string[]) => Promise<void>>;
+const COMMANDS = { ...QUERIES, restore, survey } as Record<string, (...args: string[]) => Promise<void>>;
 
 const [name = "", ...args] = process.argv.slice(2);
 if (name === "record") {

@@ -338,9 +338,9 @@ export const LESSER_CAUSES: Record<Exclude<Code, keyof typeof CAUSES>, Rule> = {
     "wait-all-empty": [
         "member-down",
         run(
-            "restore backup:latest",
+            "restore",
             "docs/disaster-recovery.md, 'The namespace was deleted'",
-            "No cluster starts until you restore a backup or confirm an empty one.",
+            "With config keys instead: pulumi config set recoverSnapshot backup:latest && pulumi up. If there is nothing to restore, pulumi up says how to start without data.",
             "No volume has data.",
         ),
     ],

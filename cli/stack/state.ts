@@ -54,7 +54,7 @@ export const nameOf = ({ urn }: Resource): string => urn.split("::").slice(3).jo
 const ROLES: Record<string, RegExp> = {
     random: /^-(cluster-token|root-password|recovery|jwt-key(-\d+)?|client-.+-\d+)$/,
     tls: /^-(tls|ca(-\d+)?|client-.+-\d+)$/,
-    pulumi: /^-(access|complete|default-images|(knows-)?first-state|rolled-out|single-member|storage-(migration|size)|tls-lifetime|token-type|ca(-\d+)?-first-expiry)$/,
+    pulumi: /^-(access|complete|default-images|(knows-)?first-state|restore-state|rolled-out|single-member|storage-(migration|size)|tls-lifetime|token-type|ca(-\d+)?-first-expiry)$/,
 };
 
 /** A Kubernetes object's labels. They are null while encrypted, as with a secret in `commonLabels`. */

@@ -147,15 +147,15 @@ export class EtcdCluster extends pulumi.ComponentResource {
         );
         const credentials = registerCredentials(context, args);
         const token = credentials.initialClusterToken;
-        const recovery = registerRecoveryRequest(context);
+        const { recovery, nonce } = registerRecoveryRequest(context);
         const certificates = registerGeneratedCertificates(context);
-        const generated = { credentials, recovery, certificates };
+        const generated = { credentials, recovery, nonce, certificates };
 
         // The stages are described in resources/shared/context.ts.
         const { prepared, ...members } = registerPrerequisites(context, generated);
         const endpoints = registerEndpoints(context, { prepared });
         const clients = registerClients(context, endpoints, certificates);
-        const { backupPrepared, storeChecked, backedUp } = registerBackups(
+        const { backupPrepared, storeChecked, backedUp, restorable } = registerBackups(
             context,
             token,
             clients,
@@ -179,7 +179,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const { rolledOut, version } = registerRollout(
             context,
             { ...generated, ...members, statefulSet, clients },
-            { applied, restored },
+            { applied, restorable, restored },
         );
         const { delivered, expiries: ofClients } = clients.registerSecrets({ rolledOut });
         const expiries = registerExpiries(context, certificates, ofClients, { rolledOut, delivered });

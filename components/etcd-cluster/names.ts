@@ -67,6 +67,8 @@ export const namesOf = (name: string) => ({
     backupGate: `${name}-backup-gate`,
     /** The Job that tests the store when the backup settings change. */
     backupCheck: `${name}-backup-check`,
+    /** The Job that searches the store before a new stack's first start. It stays suspended until the rollout resumes it. */
+    backupSurvey: `${name}-backup-survey`,
     /** The Job that makes an empty `backup.volume` writable. It stays suspended until a backup pod resumes it. */
     backupVolume: `${name}-backup-volume`,
     /** The suspended Job that `etcd-cluster backup list` copies. */

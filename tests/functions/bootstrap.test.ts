@@ -46,8 +46,41 @@ describe("the bootstrap", () => {
             assert.match(said, /all volumes are empty, but this stack has had a cluster/);
         }
         for (const permit of ["third", "first third"]) {
-            assert.equal(step(pod("uid third", `bootstrap-in ${permit}`, ...empty)).out, STARTS);
+            assert.equal(step(pod("uid third", `bootstrap-in ${permit}`, ...empty), "kube() { :; }").out, STARTS);
         }
+    });
+
+    describe("of a new stack with a store", () => {
+        const NEW = ["uid first", "bootstrap-in first", ...empty];
+        const STORE = "kube() { echo require; }";
+
+        it("waits for the survey, and names the restore and the confirmation", () => {
+            const { out, said } = step(pod(...NEW), STORE);
+            assert.equal(out, "waits");
+            assert.match(
+                said,
+                /etcd-cluster restore, or .* recoverSnapshot backup:latest .* confirmEmptyCluster first /,
+            );
+        });
+
+        it("waits while it cannot tell whether the stack has a store", () => {
+            assert.equal(step(pod(...NEW), "kube() { return 1; }").out, "waits");
+        });
+
+        for (const [when, state] of [
+            ["after the survey", ["surveyed yes", ...NEW]],
+            ["if an empty cluster is confirmed", ["bootstrap-in first first", ...NEW]],
+            ["if another ordinal has started", ["member-0 started a", ...NEW]],
+            ["from rendered YAML, which has no permit", ["uid first", ...empty]],
+        ] as const) {
+            it(`starts ${when}`, () => {
+                assert.equal(step(pod(...state), STORE).out, STARTS);
+            });
+        }
+
+        it("does not take the confirmation of an earlier stack", () => {
+            assert.equal(step(pod("bootstrap-in first earlier", ...NEW), STORE).out, "waits");
+        });
     });
 
     it("does not start when its own report cannot be written", () => {

@@ -167,13 +167,14 @@ describe("a reconcile round", () => {
                 .run("cluster_state_read\nreconcile_stale_request_hint")
                 .out.join();
         assert.equal(hint(), "");
-        assert.equal(hint("recover-from 1 a"), "", "the request is still pending");
-        const snapshot = hint("recover-from 1 a f", "recovered 1 a f");
+        assert.equal(hint("configured 1 a", "recover-from 1 a"), "", "the request is still pending");
+        const snapshot = hint("configured 1 a f", "recover-from 1 a f", "recovered 1 a f");
         assert.match(snapshot, / unset it before you choose an ordinal/);
         assert.doesNotMatch(snapshot, /replace/, "a repeated restore would overwrite newer data");
+        assert.equal(hint("configured 1 a f", "superseded 1 a f"), snapshot);
         for (const over of ["recovered 1 a", "recovery-refused 1 a"]) {
             assert.match(
-                hint("recover-from 1 a", over),
+                hint("configured 1 a", "recover-from 1 a", over),
                 / run pulumi up --replace '\*\*:RandomString::\*-recovery'\.$/,
             );
         }

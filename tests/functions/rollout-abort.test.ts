@@ -105,24 +105,3 @@ describe("the rollout's main loop", () => {
         }
     });
 });
-
-describe("the rollout of a stack that has lost its data", () => {
-    const LOST = ["uid second", "bootstrap-in first", "member-0 empty a", "member-1 empty b", "member-2 empty c"];
-    const verdictOn = (state: string[], env = {}) => {
-        const shell = new Shell(ROLLOUT).with(env).clusterState(...state);
-        shell.run("TERMINATION_LOG=$STATE_DIR/verdict; cluster_state_read; abort_if_data_is_lost");
-        return shell.file("state/verdict");
-    };
-
-    it("offers the restore, and the confirmation of an empty cluster", () => {
-        assert.match(verdictOn(LOST)!, /recoverSnapshot backup:latest .* confirmEmptyCluster second /);
-    });
-
-    it("continues while a volume may have data, a cluster exists, or a bootstrap is permitted", () => {
-        assert.equal(verdictOn(LOST.slice(0, -1)), undefined);
-        assert.equal(verdictOn(["member-1 data x", ...LOST]), undefined);
-        assert.equal(verdictOn(["formed 1a", ...LOST]), undefined);
-        assert.equal(verdictOn(["bootstrap-in first second", ...LOST]), undefined);
-        assert.equal(verdictOn(LOST, { JOIN_EXISTING: "http://other:2379" }), undefined);
-    });
-});

@@ -162,14 +162,14 @@ describe("the names that outlive a release", () => {
             initialClusterSize kept kept-generation formation member-N formed root epoch-N repair downgrade storage-N v2-N
             recovery-begun recovered recovered-members recovery-refused recovery-hold
             rolled-out logins logins-recovered rollback empty-N storage-migration retained-volumes pvc-metadata lock revisions
-            revoked revoked-N restart rotated`,
+            revoked revoked-N restart rotated surveyed`,
         );
     });
 
     it("include the request annotations", () => {
         assertPinned(
             annotations,
-            "etcd-cluster/size-at-formation etcd-cluster/etcd-minor etcd-cluster/kept-volumes etcd-cluster/recover-from etcd-cluster/accept-volumes etcd-cluster/bootstrap-in",
+            "etcd-cluster/size-at-formation etcd-cluster/etcd-minor etcd-cluster/kept-volumes etcd-cluster/recover-from etcd-cluster/accept-volumes etcd-cluster/bootstrap-in etcd-cluster/restore-in",
         );
     });
 

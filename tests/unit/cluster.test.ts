@@ -84,6 +84,7 @@ describe("EtcdCluster", () => {
                 "kubernetes:batch/v1:Job etcd-backup-check",
                 "kubernetes:batch/v1:Job etcd-backup-gate",
                 "kubernetes:batch/v1:Job etcd-backup-list",
+                "kubernetes:batch/v1:Job etcd-backup-survey",
                 "kubernetes:batch/v1:Job etcd-backup-volume",
                 "kubernetes:batch/v1:Job etcd-before-change",
                 "kubernetes:batch/v1:Job etcd-restore-template",

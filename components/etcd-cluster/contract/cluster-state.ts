@@ -16,6 +16,8 @@ interface BootstrapState {
      * cluster's data; or `foreign IDENTITY` with another's. A destroyed stack's volume adds `GENERATION TIME` until it is taken over.
      */
     [key: `member-${number}`]: `${"empty" | "started" | "data" | "foreign"} ${string}` | undefined;
+    /** The rollout has permitted the bootstrap of a stack with a store: that has no backups of this name, or `backup.check` is off. */
+    surveyed?: "yes";
     /** The cluster ID in hex, or `unknown`. Any value means that the cluster has bootstrapped, and must not do so again. */
     formed?: string;
     /** `IDENTITY CLUSTER_ID` of the destroyed stack's cluster that this stack continues, as its first chosen volume recorded it. */

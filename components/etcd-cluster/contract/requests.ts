@@ -13,6 +13,8 @@ export interface PulumiRequest {
     /** The desired minor version, such as 3.6. Members that run a newer one start a downgrade. */
     "etcd-cluster/etcd-minor": string;
     "etcd-cluster/recover-from"?: RecoveryRequest;
+    /** With `recoverSnapshot`, the UID of the only cluster-state ConfigMap in which `recover-from` counts. */
+    "etcd-cluster/restore-in"?: string;
     /** The value of `confirmKeptVolumes`: the PVCs whose data this stack may take over. */
     "etcd-cluster/kept-volumes"?: string;
     /** The value of `acceptVolumes`. A new one starts a recovery from the newest of the volumes that are fenced after a rollback. */

@@ -34,7 +34,12 @@ describe("backups", () => {
             const keys = ["access-key-id", "secret-access-key"].map((key) => `--from-literal=${key}=x`);
             await stack.kubectl("create", "secret", "generic", "keys", ...keys);
 
-            // A store that is down fails `pulumi up`, but only after the cluster is up and has its outputs.
+            // A store that is down may have backups, so the new stack starts only with a confirmation.
+            const { text } = await stack.up();
+            assert.match(text, /refused to start an empty cluster: .* cannot be read: .*connection refused/);
+            await stack.configure({ confirmEmptyCluster: /confirmEmptyCluster (\S+)/.exec(text)![1]! });
+
+            // It still fails `pulumi up`, but only after the cluster is up and has its outputs.
             const first = await stack.up();
             assert.ok(!first.ok, first.text);
             assert.match(first.text, /backup settings do not work: cannot write to store:away: .*connection refused/);

@@ -21,6 +21,7 @@ const STORE_PODS = [
     "backup",
     "backup-check",
     "backup-list",
+    "backup-survey",
     "before-change",
     "restore",
     "restore-template",
@@ -123,10 +124,10 @@ describe("the ServiceAccounts of backup pods", () => {
 describe("the Roles of backup pods", () => {
     it("let backups patch their results and the Jobs that they resume", async () => {
         const patches = async (store: Store) => (await stack(store)).patches("backup");
-        const always = "configmaps/db-backup";
-        assert.deepEqual(await patches(KEYS), [always, "jobs/db-before-change"]);
-        assert.deepEqual(await patches(VOLUME), [always, "jobs/db-backup-volume", "jobs/db-before-change"]);
-        assert.deepEqual(await patches({ ...KEYS, beforeChange: "off" }), [always]);
+        const always = ["configmaps/db-backup", "jobs/db-backup-survey"];
+        assert.deepEqual(await patches(KEYS), [...always, "jobs/db-before-change"]);
+        assert.deepEqual(await patches(VOLUME), [...always, "jobs/db-backup-volume", "jobs/db-before-change"]);
+        assert.deepEqual(await patches({ ...KEYS, beforeChange: "off" }), [...always]);
     });
 
     it("let a restore stop the members and start a safety backup only with confirmRollback", async () => {
@@ -172,6 +173,7 @@ describe("the volumes of backup pods", () => {
             "restore-template": { fetch: store, "prepare-backup": etcd },
             "backup-check": { "check-store": store },
             "backup-list": { courier: store },
+            "backup-survey": { courier: store },
             restore: { fetch: store, "prepare-backup": etcd },
             "backup-gate": {},
             "backup-metrics": {},
@@ -316,9 +318,20 @@ describe("the order of backup resources", () => {
         return { all, waitsFor };
     }
 
+    /** What a rollout that refuses to start empty must leave, and the restore that it follows. */
+    const BEFORE_ROLLOUT = [
+        "backup-list",
+        "backup-survey",
+        "replay-template",
+        "restore",
+        "restore-template",
+        "safety-backup",
+        "safety-template",
+    ];
+    const rollout = [...BEFORE_ROLLOUT, "rollout"].sort();
+
     it("checks the store after the rollout, and changes the CronJobs only after those", async () => {
         const { waitsFor } = await order(KEYS);
-        const rollout = ["restore", "rollout", "safety-backup"];
         assert.deepEqual(waitsFor("Job", "backup-check"), rollout);
         assert.deepEqual(waitsFor("CronJob", "backup"), ["backup-check", ...rollout]);
         assert.deepEqual(waitsFor("CronJob", "defrag"), rollout);
@@ -327,7 +340,7 @@ describe("the order of backup resources", () => {
     it("lets neither the members nor the list of backups wait for the check", async () => {
         const { waitsFor } = await order(VOLUME);
         assert.deepEqual(waitsFor("StatefulSet", "etcd"), ["backup-gate", "backup-volume", "before-change"]);
-        assert.deepEqual(waitsFor("Job", "rollout"), ["backup-volume", "restore", "safety-backup"]);
+        assert.deepEqual(waitsFor("Job", "rollout"), [...BEFORE_ROLLOUT, "backup-volume"].sort());
         assert.deepEqual(waitsFor("Job", "backup-list"), ["backup-volume"]);
         assert.ok(waitsFor("Job", "backup-check").includes("backup-volume"));
     });
@@ -335,7 +348,13 @@ describe("the order of backup resources", () => {
     it("has no check with check: off, and the CronJob still waits for the rollout", async () => {
         const { all, waitsFor } = await order({ ...KEYS, check: "off" });
         assert.equal(all("Job")["backup-check"], undefined);
-        assert.deepEqual(waitsFor("CronJob", "backup"), ["restore", "rollout", "safety-backup"]);
+        assert.deepEqual(waitsFor("CronJob", "backup"), rollout);
+    });
+
+    it("checks that the Node.js image runs, which only a restore would use otherwise", async () => {
+        const { spec } = (await stack({ ...KEYS, nodeImage: "mirror/node:22" })).inputs("Job")["backup-check"];
+        const { image, command } = spec.template.spec.containers[1];
+        assert.deepEqual([image, command.at(-1)], ["mirror/node:22", "node --version; rclone version"]);
     });
 
     it("repeats the check when the store changes or the last check failed, but not for a new schedule", async () => {

@@ -98,6 +98,7 @@ describe("names", () => {
             backupCheck: "etcd-backup-check",
             backupVolume: "etcd-backup-volume",
             backupIdentity: "etcd-backup-identity",
+            backupSurvey: "etcd-backup-survey",
             backupList: "etcd-backup-list",
             commandRequest: "etcd-recovery-command",
             archiver: "etcd-archiver",

@@ -266,6 +266,7 @@ describe("Outputs as arguments", function () {
             "etcd-backup-check",
             "etcd-backup-list",
             "etcd-backup-metrics",
+            "etcd-backup-survey",
             "etcd-before-change",
             "etcd-restore-template",
             "etcd-safety-template",

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { registerCluster } from "../../support/unit/component";
-import type { Registered } from "../../support/unit/mocks";
+import type { Answers, Registered } from "../../support/unit/mocks";
 
 describe("a recovery request", () => {
     it("has a nonce that changes with the member or the snapshot file", async () => {
@@ -29,6 +29,22 @@ describe("a recovery request", () => {
             await requestOf({ recoverSnapshot: "a.db" }),
             await requestOf({ recoverFrom: 0, recoverSnapshot: "a.db" }),
         );
+    });
+
+    it("to restore counts only in the cluster-state ConfigMap that existed when it was made", async () => {
+        const restoreIn = async (args: EtcdClusterArgs, answers: Answers) => {
+            const [, registered] = await registerCluster(args, answers);
+            const { inputs } = registered.find(
+                ({ name, type }) => name === "etcd-recovery" && type.endsWith(":ConfigMap"),
+            )!;
+            return (inputs.metadata as { annotations: Record<string, string> }).annotations["etcd-cluster/restore-in"];
+        };
+        const restore = { recoverSnapshot: "a.db" };
+        const current = { "kubernetes:core/v1:ConfigMap etcd-formation": { metadata: { uid: "current" } } };
+        const lost = { ...current, "pulumi:index:Stash etcd-restore-state": { output: "lost" } };
+        assert.equal(await restoreIn(restore, current), "current");
+        assert.equal(await restoreIn(restore, lost), "lost");
+        assert.equal(await restoreIn({ recoverFrom: 0 }, lost), undefined);
     });
 
     it("for a backup adds the restore Job, and the rollout waits for it", async () => {

@@ -96,7 +96,7 @@ describe("the pod settings", () => {
 
     it("apply to members and Jobs alike", async () => {
         const { members, jobs, all } = await templates({ ...ALL_POD_SETTINGS, ...EVERY_POD });
-        assert.equal(all.length, 15);
+        assert.equal(all.length, 16);
         for (const { metadata, spec } of all) {
             const { "example.org/team": team, "example.org/cost-center": cost } = metadata.labels;
             assert.deepEqual([team, cost], ["databases", "4711"]);
@@ -348,6 +348,7 @@ describe("the pod settings", () => {
             [
                 "toolbox,kubectl,etcd",
                 "toolbox,kubectl,own-volume",
+                "toolbox,kubectl,store-tools,courier",
                 "toolbox,kubectl,store-tools,list-backups,courier",
                 "toolbox,kubectl,prepare-backup,place",
                 "toolbox,kubectl,save,copy,verify,publish",
@@ -355,7 +356,7 @@ describe("the pod settings", () => {
                 "toolbox,kubectl,save,copy,verify,publish",
                 "toolbox,kubectl,gate",
                 "toolbox,kubectl,rollout,watch",
-                "toolbox,kubectl,check-store",
+                "toolbox,kubectl,store-tools,check-store,check-node",
                 "toolbox,kubectl,save,copy,verify,publish",
                 "toolbox,serve",
             ],

@@ -6,14 +6,14 @@ import { ARCHIVER_SCRIPT } from "../../../../archiver/contract";
 import { initContainers, scriptCommand } from "../pods/pod";
 import type { Variables } from "../pods/variables";
 import { PROGRAM_MOUNT } from "./archiver-bundle";
-import { etcdImageContainer, storeContainer, type RestoringOptions } from "./store-pod";
+import { etcdImageContainer, storeContainer, type RestoringOptions, type StoreOptions } from "./store-pod";
 
 type Container = k8s.types.input.core.v1.Container;
 
 const CA_DIRECTORY = "/toolbox/certificates";
 
 /** An init container that copies files from its image into the toolbox, for the program in the Node.js image. */
-const copying = (options: RestoringOptions, name: string, image: Container["image"], commands: string): Container => ({
+const copying = (options: StoreOptions, name: string, image: Container["image"], commands: string): Container => ({
     ...initContainers(options)[0],
     name,
     image,
@@ -27,7 +27,7 @@ const copyTools = (tools: string): string =>
 /** Copies the CAs that rclone's own image trusts, from their paths in Alpine, Debian, Red Hat and SUSE. */
 const COPY_CAS = `mkdir -p ${CA_DIRECTORY}; cat /etc/ssl/certs/*.crt /etc/ssl/certs/*.pem /etc/pki/tls/certs/*.crt /etc/ssl/*.pem >${CA_DIRECTORY}/all.crt 2>/dev/null || true`;
 
-export const storeTools = (options: RestoringOptions): Container =>
+export const storeTools = (options: StoreOptions): Container =>
     copying(options, "store-tools", options.images.rclone, `${copyTools("rclone")}; ${COPY_CAS}`);
 
 export const programTools = (options: RestoringOptions): Container[] => [
@@ -35,7 +35,7 @@ export const programTools = (options: RestoringOptions): Container[] => [
     storeTools(options),
 ];
 
-export const courier = (options: RestoringOptions, env: Variables): Container =>
+export const courier = (options: StoreOptions, env: Variables): Container =>
     running(
         options,
         "courier",
@@ -56,7 +56,7 @@ export const programContainer = (options: RestoringOptions, name: string, comman
         ]),
     );
 
-function running(options: RestoringOptions, command: string, container: Container): Container {
+function running(options: StoreOptions, command: string, container: Container): Container {
     return {
         ...container,
         image: options.images.node,

@@ -20,6 +20,7 @@ import { backupAccess, hasSafetyJob, restoreAccess } from "./rbac";
 import { restoreJob, safetyBackupJob } from "./restore";
 import { backupListJob, backupVolumeJob, storeCheckJob } from "./store-jobs";
 import { mayOwnVolume } from "./store-pod";
+import { surveyJob } from "./survey";
 import { registerRestoreTemplates } from "./templates";
 
 /** The `backups` output, for people to read. Inside that location, each cluster has a directory named after its ID. */
@@ -48,7 +49,7 @@ export function registerBackups(
     clients: Clients,
     after: After<"prepared">,
     later: () => After<"rolledOut">,
-): After<"backupPrepared" | "storeChecked" | "backedUp"> {
+): After<"backupPrepared" | "storeChecked" | "backedUp" | "restorable"> {
     const { name, options, parent } = context;
     const backupPrepared = [registerScripts(context, "backup")];
     if (options.layout.backup ?? options.layout.recoverStore) {
@@ -60,8 +61,8 @@ export function registerBackups(
     }
     if (!options.layout.backup) {
         const dependsOn = [...allOf({ ...after, backupPrepared }), ...clients.userList];
-        registerRestoreTemplates(context, token, clients.logins, dependsOn);
-        return { backupPrepared, storeChecked: [], backedUp: [] };
+        const restorable = registerRestoreTemplates(context, token, clients.logins, dependsOn);
+        return { backupPrepared, storeChecked: [], backedUp: [], restorable };
     }
     backupPrepared.push(
         ...registerAccess(`${name}-backup`, backupAccess(options), parent),
@@ -73,26 +74,27 @@ export function registerBackups(
         );
     }
     const dependsOn = allOf({ ...after, backupPrepared });
-    const { storeChecked, moved } = registerStoreUsers(context, token, clients, dependsOn, later);
+    const { storeChecked, restorable, moved } = registerStoreUsers(context, token, clients, dependsOn, later);
     new k8s.apps.v1.Deployment(`${name}-backup-metrics`, backupMetrics(options, token), { parent, dependsOn });
     if (isSet(options, "monitoringNamespace")) {
         const policy = metricsPolicy(options, namesOf(options.name).backupMetrics, backupMetricsLabelsOf(options.name));
         new k8s.networking.v1.NetworkPolicy(`${name}-backup-metrics`, policy, { parent });
     }
     if (options.layout.backup.beforeChange === "off") {
-        return { backupPrepared, storeChecked, backedUp: moved };
+        return { backupPrepared, storeChecked, restorable, backedUp: moved };
     }
     const backup = registerJob(context, "before-change", beforeChangeJob(options, token), dependsOn);
     return {
         backupPrepared,
         storeChecked,
+        restorable,
         backedUp: [registerJob(context, "backup-gate", backupGate(options, token), [...dependsOn, ...moved, backup])],
     };
 }
 
 /**
- * Registers the check of the store, the archiver, and the templates for listing and restoring. A cluster without a quorum needs
- * those, so they never wait for the rollout.
+ * Registers the check of the store, the archiver, the survey, and the templates for listing and restoring. A cluster without a
+ * quorum needs those, so they never wait for the rollout.
  *
  * The check normally follows the rollout, so that a store that is down cannot hold up the members. But an update that leaves a working
  * store checks the new one first. The members then wait for `moved`, because a failure of theirs would end the update before that.
@@ -103,7 +105,7 @@ function registerStoreUsers(
     clients: Clients,
     prepared: Stage,
     later: () => After<"rolledOut">,
-): { storeChecked: Stage; moved: Stage } {
+): After<"storeChecked" | "restorable"> & { moved: Stage } {
     const { name, options, parent } = context;
     const { check, isContinuous } = options.layout.backup!;
     const isMoving = check === "off" ? Promise.resolve(false) : context.leavesWorkingStore();
@@ -121,12 +123,13 @@ function registerStoreUsers(
                   }),
               ];
     const dependsOn = [...prepared, ...ifMoving(storeChecked)];
-    const users = [
+    const restorable = [
+        registerJob(context, "backup-survey", surveyJob(options, token), dependsOn),
         registerJob(context, "backup-list", backupListJob(options, token), dependsOn),
         ...registerRestoreTemplates(context, token, clients.logins, [...dependsOn, ...clients.userList]),
-        ...(isContinuous ? [registerArchiver(context, token, dependsOn)] : []),
     ];
-    return { storeChecked, moved: ifMoving(users) };
+    const archiver = isContinuous ? [registerArchiver(context, token, dependsOn)] : [];
+    return { storeChecked, restorable, moved: ifMoving([...restorable, ...archiver]) };
 }
 
 /** The CronJob keeps its old settings until the new etcd image and the new store have both worked. */

@@ -20,15 +20,16 @@ const patching = (jobs: string[]): Rules => (jobs.length === 0 ? [] : [rule("job
 
 /**
  * Backup pods read the StatefulSet, which their events refer to, and write their results to one ConfigMap. They
- * may also patch the Jobs that they resume. A patch cannot change what a Job's pods run.
+ * may also patch the Jobs that they resume or suspend. A patch cannot change what a Job's pods run.
  */
 export function backupAccess(options: Options): Access {
-    const { statefulSet, backup, beforeChange, backupVolume } = namesOf(options.name);
+    const { statefulSet, backup, beforeChange, backupVolume, backupSurvey } = namesOf(options.name);
     const rules = [
         rule("statefulsets.apps", ["get"], [statefulSet]),
         rule("configmaps", ["get", "patch"], [backup]),
         EVENT_RULE,
         ...patching([
+            backupSurvey,
             ...(options.layout.backup?.beforeChange === "off" ? [] : [beforeChange]),
             ...(mayOwnVolume(options) ? [backupVolume] : []),
         ]),

@@ -6,7 +6,7 @@ import { LISTING_CONTAINER } from "../../../../archiver/contract";
 import { namesOf } from "../../names";
 import type { Options } from "../../settings/options";
 import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
-import { awaitedJob, backgroundJob } from "../pods/jobs";
+import { awaitedJob, backgroundJob, resumableJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment } from "../pods/pod";
 import { scriptMounts } from "../pods/volumes";
 import { PROGRAM_MOUNT, programVolume } from "./archiver-bundle";
@@ -25,9 +25,6 @@ import {
 /** Ends the wait for a pod that cannot start because its image, volume or ServiceAccount is missing. */
 const DEADLINE_SECONDS = 300;
 
-/** A completed Job cannot be resumed. With this many completions, a pod can succeed and still be followed by another. */
-const ENDLESS_COMPLETIONS = 1000;
-
 /**
  * The Job that tests the store (scripts/backup/check.sh). Its pod template holds the store's settings, so it runs again
  * whenever they change, and after a failure.
@@ -40,9 +37,17 @@ export function storeCheckJob(options: Options, token: pulumi.Input<string>): k8
             value: JSON.stringify(plain.backup.serviceAccountAnnotations ?? {}),
         };
         const env = [...scriptEnvironment(plain, token), POD_UID, ...jobEnvironment(), identity];
+        // Without continuous backups, nothing else would use the Node.js image before the first restore.
+        const node = scriptContainer(plain, "", {
+            name: "check-node",
+            image: plain.images.node,
+            command: ["/toolbox/sh", "-ec", "node --version; rclone version"],
+            env,
+        });
         return storePod(plain, "backup", {
             serviceAccountName: backupAccount(plain),
-            containers: [storeContainer(plain, "backup/check.sh", "check-store", env)],
+            initContainers: [storeTools(plain)],
+            containers: [storeContainer(plain, "backup/check.sh", "check-store", env), node],
         });
     });
     return awaitedJob(options, "backup", namesOf(options.name).backupCheck, pod, { deadlineSeconds: DEADLINE_SECONDS });
@@ -95,6 +100,5 @@ export function backupVolumeJob(options: Options, token: pulumi.Input<string>): 
             volumes: [volume],
         });
     });
-    const job = backgroundJob(options, "backup", namesOf(options.name).backupVolume, pod, "suspended");
-    return { ...job, spec: { ...(job.spec as k8s.types.input.batch.v1.JobSpec), completions: ENDLESS_COMPLETIONS } };
+    return resumableJob(options, "backup", namesOf(options.name).backupVolume, pod);
 }

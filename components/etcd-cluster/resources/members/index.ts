@@ -10,6 +10,7 @@ import { registerTokenType } from "../credentials/login-tokens";
 import { jwtKeySecret, registerRootPasswordSecret } from "../credentials/secrets";
 import { registerNetworkPolicies } from "../network/policies";
 import { headlessService, stableService } from "../network/services";
+import type { Recovery } from "../recovery/request";
 import { allOf, PERMANENT, type After, type Context, type Stage } from "../shared/context";
 import { protectedDuringJoin } from "../shared/join-protection";
 import { pvcVerbsFor, registerAccess } from "../shared/rbac";
@@ -25,10 +26,8 @@ import { requestConfigMap } from "./request";
 import { podTemplate, statefulSet, TEMPLATE_KEYS } from "./stateful-set";
 
 /** The values that Pulumi generates and keeps in the stack's state. */
-export interface GeneratedValues {
+export interface GeneratedValues extends Recovery {
     credentials: Credentials;
-    /** The recovery request, while `recoverFrom` is set. */
-    recovery: pulumi.Output<string> | undefined;
     /** Set with `tls: generated`. */
     certificates: Certificates | undefined;
 }
@@ -47,14 +46,14 @@ export interface Prerequisites {
  */
 export function registerPrerequisites(
     context: Context,
-    { credentials, recovery, certificates }: GeneratedValues,
+    { credentials, recovery, nonce, certificates }: GeneratedValues,
 ): Prerequisites & { prepared: Stage } {
     const { name, options, parent } = context;
     const opts = { parent };
     const volumes = registerVolumes(context);
     const pvcVerbs = volumes.resizedTo.apply(pvcVerbsFor);
     const clusterState = registerClusterState(context);
-    const permit = registerBootstrapPermit(context, clusterState);
+    const permit = registerBootstrapPermit(context, clusterState, nonce);
     const request = new k8s.core.v1.ConfigMap(`${name}-recovery`, requestConfigMap(options, recovery, permit), opts);
     const awaited = registerDryRunSwitch(context);
     const jwtKey = jwtKeySecret(options, credentials.jwtKey);

@@ -34,6 +34,7 @@ export function requestConfigMap(
         [ETCD_MINOR]: resolved(options, ["version"], ({ version }) => version.split(".").slice(0, 2).join(".")),
         ...(options.confirmStorageMigration && { "etcd-cluster/storage-migration": options.confirmStorageMigration }),
         ...(request && { [RECOVER_FROM]: request }),
+        ...(permit?.restoreIn && { "etcd-cluster/restore-in": permit.restoreIn as pulumi.Output<string> }),
         ...(acceptVolumes !== undefined && { [ACCEPT_VOLUMES]: acceptVolumes }),
         ...(keptVolumes !== undefined && { [KEPT_VOLUMES]: keptVolumes }),
     };

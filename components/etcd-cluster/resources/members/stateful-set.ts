@@ -33,6 +33,8 @@ export function statefulSet(
                 "pulumi.com/waitFor": "jsonpath={.status.observedGeneration}",
                 // The size is kept outside the pod template, so that a resize restarts no member.
                 ...(volumes && { [STORAGE_SIZE]: volumes.resizedTo as pulumi.Output<string> }),
+                // The pods of a stack with a store bootstrap only after scripts/rollout/survey.sh has searched it.
+                ...(options.layout.backup && { "etcd-cluster/backup-check": options.layout.backup.check }),
             }),
         },
         spec: {

@@ -18,6 +18,9 @@ const STARTING_DEADLINE_SECONDS = 600;
 /** A background Job must not fail, because the next `pulumi up` could not resume it. The pod that waits for the Job decides when to give up. */
 const ENDLESS_RETRIES = 1000;
 
+/** A completed Job cannot be resumed. With this many completions, a pod can succeed and still be followed by another. */
+const ENDLESS_COMPLETIONS = 1000;
+
 const metadataOf = (options: Options, role: JobRole, name: string): Metadata =>
     metadata(options, name, JOB_ROLES[role].labels(options.name), role);
 
@@ -76,6 +79,12 @@ export function backgroundJob(
         metadata: { ...metadataOf(options, role, name), annotations },
         spec: { ...(state && { suspend: true }), backoffLimit: ENDLESS_RETRIES, template },
     };
+}
+
+/** A suspended Job that can be resumed many times. Its pod suspends it again. */
+export function resumableJob(options: Options, role: JobRole, name: string, template: Template): k8s.batch.v1.JobArgs {
+    const job = backgroundJob(options, role, name, template, "suspended");
+    return { ...job, spec: { ...(job.spec as k8s.types.input.batch.v1.JobSpec), completions: ENDLESS_COMPLETIONS } };
 }
 
 export function cronJob(

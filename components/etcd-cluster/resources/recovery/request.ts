@@ -8,20 +8,28 @@ import type { Context } from "../shared/context";
 export const needsRestoreJob = (recoverSnapshot?: string): recoverSnapshot is string =>
     recoverSnapshot !== undefined && recoverSnapshot !== COPY_NAME;
 
+export interface Recovery {
+    /** The recovery request, while `recoverFrom` or `recoverSnapshot` is set. */
+    recovery?: pulumi.Output<string>;
+    /** The resource whose replacement repeats the request. */
+    nonce?: pulumi.Resource;
+}
+
 /**
  * The recovery request, "ORDINAL NONCE" or "ORDINAL NONCE FILE", while `recoverFrom` is set. The nonce lasts as long as
  * the setting: repeating `pulumi up` requests nothing new, but unsetting it and setting it again does. For a restore,
  * FILE is the unique name under which the restore Job (../backup/restore.ts) copies the data to the volume.
  */
-export function registerRecoveryRequest({ name, options, parent }: Context): pulumi.Output<string> | undefined {
+export function registerRecoveryRequest({ name, options, parent }: Context): Recovery {
     const { recoverFrom, recoverSnapshot } = options;
     if (recoverFrom === undefined) {
-        return undefined;
+        return {};
     }
     const keepers = { recoverFrom: String(recoverFrom), ...(recoverSnapshot && { recoverSnapshot }) };
-    const { result } = new random.RandomString(`${name}-recovery`, { length: 8, special: false, keepers }, { parent });
-    return result.apply((nonce) => {
-        const file = needsRestoreJob(recoverSnapshot) ? `backup-${nonce}.db` : recoverSnapshot;
-        return [recoverFrom, nonce, file].filter((part) => part !== undefined).join(" ");
+    const nonce = new random.RandomString(`${name}-recovery`, { length: 8, special: false, keepers }, { parent });
+    const recovery = nonce.result.apply((text) => {
+        const file = needsRestoreJob(recoverSnapshot) ? `backup-${text}.db` : recoverSnapshot;
+        return [recoverFrom, text, file].filter((part) => part !== undefined).join(" ");
     });
+    return { recovery, nonce };
 }

@@ -22,7 +22,7 @@ type Registered = GeneratedValues &
 export function registerRollout(
     context: Context,
     { credentials, recovery, request, volumes, statefulSet, clients }: Registered,
-    after: After<"applied" | "restored">,
+    after: After<"applied" | "restorable" | "restored">,
 ): { rolledOut: Stage; version: pulumi.Output<string> } {
     const { name, options, parent } = context;
     const generation = statefulSet.apply(({ metadata }) =>

@@ -17,10 +17,10 @@ import { certificateObjects } from "../tls/cert-manager";
 
 /**
  * The rollout may evict and delete the members' pods, by name, patch their PVCs, and patch its own Job in order to fail it. It records
- * what it has applied in the cluster-state ConfigMap.
+ * what it has applied in the cluster-state ConfigMap, and resumes the survey of the store.
  */
 export function rolloutAccess(options: Options): Access {
-    const { clusterState, rollout } = namesOf(options.name);
+    const { clusterState, rollout, backupSurvey } = namesOf(options.name);
     const pods = allPodNames(options);
     return access(options, rollout, [
         ...desiredStateRules(options),
@@ -30,7 +30,7 @@ export function rolloutAccess(options: Options): Access {
         rule("pods/eviction", ["create"], pods),
         rule("persistentvolumeclaims", ["get", "patch"], allPvcNames(options)),
         EVENT_RULE,
-        rule("jobs.batch", ["get", "patch"], [rollout]),
+        rule("jobs.batch", ["get", "patch"], [rollout, ...(options.layout.backup ? [backupSurvey] : [])]),
         ...certificateRules(options),
         ...migrationRules(options),
     ]);

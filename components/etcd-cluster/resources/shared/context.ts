@@ -60,6 +60,8 @@ interface Stages {
     storageChecked: Stage;
     /** The StatefulSet has the new template. No member has restarted yet. */
     applied: Stage;
+    /** The suspended Jobs that search the store and restore exist, so a rollout that refuses to start empty leaves them. */
+    restorable: Stage;
     /** The requested backup is on the volume of its member. */
     restored: Stage;
     /** All members run the new template, and the applications' users exist. */

@@ -20,7 +20,7 @@ cause_refresh() {
     observe_conditions $unhealthy
     for i in $unhealthy; do cause_of_pod "$i"; done >"$SCRATCH_DIR/causes-new"
     if [ "$(grep -c '^[0-9]* empty ' "$SCRATCH_DIR/causes-new")" = "$STS_REPLICAS" ] && [ -z "$(request_pending)" ]; then
-        echo "- data final the cluster is down: no pod has data, no other member answers, and no restore is requested. See docs/troubleshooting.md, 'No leader'" >>"$SCRATCH_DIR/causes-new"
+        echo "- data final the cluster is down: no pod has data, no other member answers, and no restore is requested. If the volumes are gone for good, restore a backup. $(request_restore_advice). See docs/troubleshooting.md, 'No leader'" >>"$SCRATCH_DIR/causes-new"
     fi
     if cause_kept_volumes_lack_quorum; then
         echo "- quorum final the kept volumes have no quorum, and etcd-cluster doctor says why. If they were copied from another namespace, restore them as in docs/disaster-recovery.md, 'Volumes from another namespace'. Otherwise, if the other volumes are gone for good, run etcd-cluster recover, which loses the writes that only those volumes had" >>"$SCRATCH_DIR/causes-new"

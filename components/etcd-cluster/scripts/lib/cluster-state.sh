@@ -40,19 +40,21 @@ cluster_state_read() {
     local template
     # shellcheck disable=SC2016 # the $ signs belong to the template
     {
-        template='{{$request := ""}}{{$at := ""}}{{range .items}}{{if eq .kind "StatefulSet"}}statefulset {{.metadata.uid}} {{.spec.replicas}} {{.metadata.generation}}'
+        template='{{$request := ""}}{{$at := ""}}{{$current := ""}}{{range .items}}{{if eq .kind "StatefulSet"}}statefulset {{.metadata.uid}} {{.spec.replicas}} {{.metadata.generation}}'
         template=$template' g{{with .status.observedGeneration}}{{.}}{{end}} p{{with .status.replicas}}{{.}}{{end}}'
         template=$template' d{{with .metadata.deletionTimestamp}}{{.}}{{end}}'
         template=$template' s{{with .metadata.annotations}}{{with index . "'$STORAGE_SIZE'"}}{{.}}{{end}}{{end}}{{"\n"}}'
         template=$template'{{else if eq .metadata.name "'$COMMAND_NAME'"}}{{with .data}}{{printf "superseded %q\n" (print .supersedes)}}{{if eq (print .supersedes) $request}}{{$request = ""}}{{end}}'
         template=$template'{{if eq (print (index . "valid-for")) $at}}{{$request = print .request}}{{"commanded yes\n"}}{{with .expires}}{{printf "expires %q\n" .}}{{end}}{{end}}{{end}}'
         template=$template'{{else}}{{$state := eq .metadata.name "'$CLUSTER_STATE_NAME'"}}{{if not $state}}{{$at = .metadata.resourceVersion}}{{end}}'
-        template=$template'{{if $state}}{{$uid := .metadata.uid}}{{with .metadata.annotations}}{{with index . "'$BOOTSTRAPPED'"}}{{$uid = print $uid "-" .}}{{end}}{{end}}'
+        template=$template'{{if $state}}{{$current = .metadata.uid}}{{$uid := .metadata.uid}}{{with .metadata.annotations}}{{with index . "'$BOOTSTRAPPED'"}}{{$uid = print $uid "-" .}}{{end}}{{end}}'
         template=$template'{{printf "version %s\nuid %q\n" .metadata.resourceVersion $uid}}{{range $k, $v := .data}}'
-        template=$template'{{if not (eq $k "version" "uid" "announced" "recover-from" "accept-volumes" "size-at-formation" "etcd-minor" "bootstrap-in" "kept-volumes" "statefulset" "superseded" "commanded" "expires")}}{{$k}} {{printf "%q\n" $v}}{{end}}{{end}}{{end}}'
+        template=$template'{{if not (eq $k "version" "uid" "announced" "recover-from" "accept-volumes" "size-at-formation" "etcd-minor" "bootstrap-in" "kept-volumes" "statefulset" "configured" "superseded" "commanded" "expires")}}{{$k}} {{printf "%q\n" $v}}{{end}}{{end}}{{end}}'
         template=$template'{{range $k, $v := .metadata.annotations}}{{if $state}}{{if eq $k "'$RECOVER_FROM'"}}announced {{printf "%q\n" $v}}{{end}}'
-        template=$template'{{else if eq $k "'$RECOVER_FROM'"}}{{$request = $v}}{{else if eq $k "etcd-cluster/accept-volumes" "etcd-cluster/size-at-formation" "etcd-cluster/etcd-minor" "etcd-cluster/bootstrap-in" "etcd-cluster/kept-volumes"}}'
-        template=$template'{{slice $k 13}} {{printf "%q\n" $v}}{{end}}{{end}}{{end}}{{end}}{{with $request}}recover-from {{printf "%q\n" .}}{{end}}'
+        template=$template'{{else if eq $k "'$RECOVER_FROM'"}}{{$request = $v}}configured {{printf "%q\n" $v}}{{else if eq $k "etcd-cluster/accept-volumes" "etcd-cluster/size-at-formation" "etcd-cluster/etcd-minor" "etcd-cluster/bootstrap-in" "etcd-cluster/kept-volumes"}}'
+        template=$template'{{slice $k 13}} {{printf "%q\n" $v}}{{end}}{{end}}'
+        template=$template'{{if and $request (not $state)}}{{with index .metadata.annotations "etcd-cluster/restore-in"}}{{if ne . $current}}superseded {{printf "%q\n" $request}}{{$request = ""}}{{end}}{{end}}{{end}}'
+        template=$template'{{end}}{{end}}{{with $request}}recover-from {{printf "%q\n" .}}{{end}}'
     }
     kube get "configmap/$CLUSTER_STATE_NAME" "configmap/$REQUEST_NAME" "configmap/$COMMAND_NAME" "$@" --ignore-not-found -o "go-template=$template" >"$STATE_DIR/cluster-state.$$" || return 1
     if [ -z "$(cluster_state_get version)" ]; then
@@ -107,6 +109,19 @@ cluster_state_is_initialized() {
 # cluster_state_may_bootstrap: whether Pulumi permits a bootstrap in this ConfigMap. Rendered YAML has no permit, because it has no UID.
 cluster_state_may_bootstrap() {
     [ -z "$(cluster_state_get bootstrap-in)" ] || cluster_state_get bootstrap-in | grep -Fq -e "$(cluster_state_get uid)"
+}
+
+# cluster_state_due_survey: prints the value of backup.check if the bootstrap must wait for ../rollout/survey.sh, or else nothing. Fails
+# if the StatefulSet cannot be read. The value is kept there, because a change to the request ConfigMap would rerun the rollout.
+cluster_state_due_survey() {
+    if [ -z "$(cluster_state_get bootstrap-in)" ] || [ -n "$(cluster_state_get surveyed)" ]; then return 0; fi
+    if [ "$(cluster_state_get bootstrap-in | cut -s -d ' ' -f 2)" = "$(cluster_state_get uid)" ]; then return 0; fi
+    kube get statefulset "$SET_NAME" -o "jsonpath={.metadata.annotations.$BACKUP_CHECK}"
+}
+
+# cluster_state_confirm_command: prints the command that starts an empty cluster in this ConfigMap.
+cluster_state_confirm_command() {
+    printf 'pulumi config set --plaintext confirmEmptyCluster %s && pulumi up' "$(cluster_state_get uid)"
 }
 
 # cluster_state_spend_permit: records the cluster ID outside the ConfigMap's data. That extends `uid`, so the permit no longer

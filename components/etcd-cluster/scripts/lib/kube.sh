@@ -7,6 +7,7 @@
 # Sets: KUBE_ERROR STS_LIVE STS_PODS STS_REPLICAS STS_SETTLED STS_SIZE STS_UID
 
 STORAGE_SIZE=etcd-cluster/storage-size    # the StatefulSet's annotation with the desired volume size
+BACKUP_CHECK=etcd-cluster/backup-check    # its annotation with the value of backup.check, if the stack has a store
 
 KUBE_ERROR=''                             # why the last call failed
 

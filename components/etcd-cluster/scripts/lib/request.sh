@@ -60,6 +60,15 @@ request_had_high_revisions() {
     [ -z "$(cluster_state_get revisions)" ] && [ -n "$(request_snapshot_name "$(cluster_state_get recovered)")" ]
 }
 
+# request_restore_advice: prints how to restore a cluster that has no data. Setting recoverSnapshot to its value again would do nothing.
+request_restore_advice() {
+    if [ -n "$(request_snapshot_name "$(cluster_state_get configured)")" ]; then
+        printf '%s' "To restore the newest point: etcd-cluster restore. recoverSnapshot still holds an earlier request, which does not run again unless you repeat it: $REPEAT_REQUEST"
+    else
+        printf 'To restore the newest point: etcd-cluster restore, or pulumi config set recoverSnapshot backup:latest && pulumi up'
+    fi
+}
+
 # request_blocked_message REQUEST OBSTACLE: prints the status of a blocked recovery, for both the pod and the Job that waits.
 request_blocked_message() {
     printf "RECOVERY from ordinal %s is blocked: %s. Nothing was changed. It continues automatically once that is fixed. See docs/disaster-recovery.md, 'Quorum lost'." "${1%% *}" "${2%.}"

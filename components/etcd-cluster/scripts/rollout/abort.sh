@@ -23,21 +23,13 @@ abort_if_too_many_replicas() {
 # abort_if_vetoed: aborts if a live quorum vetoed the recovery that Pulumi requests.
 abort_if_vetoed() {
     if [ -z "$(cluster_state_get commanded)" ] && [ -n "$(cluster_state_get recover-from)" ] && [ "$(cluster_state_get recover-from)" = "$(cluster_state_get recovery-refused)" ]; then
-        abort_with "refused to recover from ordinal $(request_ordinal_of "$(cluster_state_get recover-from)"): the cluster has a quorum, so a recovery would lose acknowledged writes, or the request predates this cluster. Nothing was changed. Run pulumi config rm recoverFrom (and recoverSnapshot), then pulumi up. If the quorum is permanently lost, repeat the request with $REPEAT_REQUEST"
+        abort_with "refused to recover from ordinal $(request_ordinal_of "$(cluster_state_get recover-from)"): the cluster has a quorum, so a recovery would lose acknowledged writes, or the request predates this cluster. Nothing was changed. Unset recoverFrom and recoverSnapshot, then run pulumi up. If the quorum is permanently lost, repeat the request with $REPEAT_REQUEST"
     fi
 }
 
-# abort_if_data_is_lost: aborts if all desired volumes are empty, and the pods may not bootstrap because the stack has had a cluster.
-abort_if_data_is_lost() {
-    local i
-    if [ -n "$(cluster_state_get formed)${JOIN_EXISTING:-}" ] || cluster_state_may_bootstrap; then return 0; fi
-    for i in $(pod_ordinals "$STS_REPLICAS"); do
-        case "$(cluster_state_get "member-$i") " in
-            'empty '*) ;;
-            *) return 0 ;;
-        esac
-    done
-    abort_with "refused to start an empty cluster: this stack has had a cluster, but its volumes and ConfigMap $CLUSTER_STATE_NAME were lost. If there are backups, restore one: pulumi config set recoverFrom 0 && pulumi config set recoverSnapshot backup:latest && pulumi up. To start without data instead: pulumi config set --plaintext confirmEmptyCluster $(cluster_state_get uid) && pulumi up. See docs/disaster-recovery.md, 'The namespace was deleted'."
+# abort_empty_start WHY: aborts because the pods may not bootstrap. WHY is cut, so that an event has room for both remediations.
+abort_empty_start() {
+    abort_with "refused to start an empty cluster: $(printf '%s' "${1%.}" | cut -c 1-1400). $(request_restore_advice). To start without data instead: $(cluster_state_confirm_command). See docs/disaster-recovery.md, 'Restore'"
 }
 
 # abort_if_migration_is_unconfirmed: aborts if a storage migration has started, and its confirmation was removed.

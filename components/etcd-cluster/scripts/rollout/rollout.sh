@@ -5,6 +5,7 @@
 #   the client users changed        apply them as soon as a quorum serves, and exit if nothing else changed
 #   an outdated pod stays unready   replace it first, unless it is a voter that the others need: it serves no clients, and
 #                                   the new revision may fix it
+#   all volumes are empty           give up if the stack has had a cluster, or if its store has backups; see survey.sh
 #   anything else is unhealthy      wait and report why; give up after ten minutes without progress, or sooner on a terminal
 #                                   cause, and leave the remaining pods on the old revision
 #   healthy, a volume outdated      during a storage migration, delete that PVC and restart its pod, in the order below
@@ -51,6 +52,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/rollout/revocation.sh"
 . "$SCRIPTS_DIR/rollout/abort.sh"
 . "$SCRIPTS_DIR/rollout/wait.sh"
+. "$SCRIPTS_DIR/rollout/survey.sh"
 . "$SCRIPTS_DIR/rollout/certificate.sh"
 . "$SCRIPTS_DIR/rollout/grants.sh"
 . "$SCRIPTS_DIR/rollout/clients.sh"
@@ -142,7 +144,7 @@ step() {
         wait_for_recovery
         return 1
     fi
-    abort_if_data_is_lost
+    if bootstrap_is_held; then return 1; fi
     abort_if_migration_is_unconfirmed
     if ! volumes_read; then
         log_status "waiting: $KUBE_ERROR"
@@ -159,6 +161,39 @@ step() {
         return 1
     fi
     restart_next
+}
+
+# bootstrap_is_held: whether the pods wait for the survey, of which it takes one step. Aborts if the stack has had a cluster.
+bootstrap_is_held() {
+    local check
+    if ! all_volumes_are_empty; then return 1; fi
+    if ! cluster_state_may_bootstrap; then
+        delete_outdated_pods
+        abort_empty_start "this stack has had a cluster, but its volumes and ConfigMap $CLUSTER_STATE_NAME were lost"
+    fi
+    check=$(cluster_state_due_survey) && [ -n "$check" ] || return 1
+    delete_outdated_pods
+    survey_step "$check"
+}
+
+# delete_outdated_pods: gives pods without data the newest revision at once, so that a restore finds the settings chosen for it.
+delete_outdated_pods() {
+    local i
+    for i in $(pods_outdated); do
+        pods_is_terminating "$i" || kube delete pod "$SET_NAME-$i" --wait=false >/dev/null || log "cannot delete the pod: $KUBE_ERROR"
+    done
+}
+
+# all_volumes_are_empty: whether every desired pod has reported an empty volume, and there is no cluster to join.
+all_volumes_are_empty() {
+    local i
+    if [ -n "$(cluster_state_get formed)${JOIN_EXISTING:-}" ]; then return 1; fi
+    for i in $(pod_ordinals "$STS_REPLICAS"); do
+        case $(cluster_state_get "member-$i") in
+            'empty '*) ;;
+            *) return 1 ;;
+        esac
+    done
 }
 
 # restart_next: restarts one member of the healthy cluster, or finishes. A pod whose volume is replaced gets the newest revision too.

@@ -12,6 +12,7 @@ export const RESERVED_CONTAINERS = [
     "prepare-backup",
     "place",
     "check-store",
+    "check-node",
     "own-volume",
     "list-backups",
     ARCHIVER_CONTAINER,

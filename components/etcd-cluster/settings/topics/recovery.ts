@@ -81,7 +81,7 @@ export const RECOVERY = {
         check: isText(/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(-[0-9a-f]{1,16})?$/, 53),
         allowed: "the UID that pulumi up prints when it refuses to start an empty cluster",
         description:
-            "Confirms that a stack which has lost its namespace or all its state starts again without data. `pulumi up` prints the value, which works once",
+            "Confirms that a stack starts without data, although it has had a cluster or its store may have backups. `pulumi up` prints the value, which works once",
         examples: ["0b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8", "1b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8"],
         change: "bootstraps an empty cluster, if the value matches and all volumes are empty",
     },

@@ -33,7 +33,7 @@ export type EtcdBackupRetention = (typeof EtcdBackupRetention)[keyof typeof Etcd
 export const EtcdBackupCheck = {
     /** It writes and reads a small file after the members are Ready, and fails if that does not work. */
     Require: "require",
-    /** The store is first used by the first backup. */
+    /** The store is not tested, and a new stack starts even if the store cannot be read. */
     Off: "off",
 } as const;
 export type EtcdBackupCheck = (typeof EtcdBackupCheck)[keyof typeof EtcdBackupCheck];
@@ -87,7 +87,7 @@ export interface EtcdBackup {
     /** How many backups to keep. Only verified backups count. */
     keep?: pulumi.Input<EtcdBackupKeep>;
     /**
-     * Whether `pulumi up` tests the store when these settings change. Defaults to `require`.
+     * Whether `pulumi up` tests the store when these settings change, and whether a store that cannot be read stops a new stack. Defaults to `require`.
      * It cannot be an Output, because it decides whether the Job that tests the store is created.
      */
     check?: EtcdBackupCheck;
@@ -104,12 +104,12 @@ export interface EtcdBackup {
     beforeChange?: EtcdBackupBeforeChange;
     /**
      * Image with rclone on its PATH; it needs no shell. A new stack defaults to `docker.io/rclone/rclone:1.76.1`, from `imageRegistry` if
-     * that is set. Continuous backups run its rclone in `nodeImage`, so it must be statically linked, as the official one is.
+     * that is set. Restores and continuous backups run its rclone in `nodeImage`, so it must be statically linked, as the official one is.
      */
     image?: pulumi.Input<string>;
     /**
-     * Image with Node.js 20 or later on its PATH, for continuous backups. A new stack defaults to `docker.io/library/node:22.24.0-alpine`, from
-     * `imageRegistry` if that is set.
+     * Image with Node.js 20 or later on its PATH, for restores, listings and continuous backups. A new stack defaults to
+     * `docker.io/library/node:22.24.0-alpine`, from `imageRegistry` if that is set.
      */
     nodeImage?: pulumi.Input<string>;
 }

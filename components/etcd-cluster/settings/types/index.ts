@@ -610,9 +610,9 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      */
     acceptVolumes?: pulumi.Input<string>;
     /**
-     * Confirms that a stack which has lost its namespace or all its state starts again without data. `pulumi up` prints
-     * the value, which works once. Changing it bootstraps an empty cluster, if the value matches and all volumes are
-     * empty.
+     * Confirms that a stack starts without data, although it has had a cluster or its store may have backups. `pulumi
+     * up` prints the value, which works once. Changing it bootstraps an empty cluster, if the value matches and all
+     * volumes are empty.
      * @default none
      */
     confirmEmptyCluster?: pulumi.Input<string>;

@@ -16,8 +16,8 @@ const CLAIM = {
     spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
 };
 
-/** At first the store cannot be checked, because the PVC is created after the stack. */
-const SETTINGS = { replicas: 3, backup: { schedule: "0 0 1 1 *", volume: "backups", check: "off" } };
+/** `backup` is set later, because the PVC is created after the stack. */
+const SETTINGS = { replicas: 3 };
 
 interface PodObject {
     metadata: { name: string };
@@ -28,8 +28,7 @@ interface PodObject {
 async function backedUp(world: World, job: string, step: string, fault: (pod: PodObject) => Promise<void>) {
     const { stack } = world;
     await kubectlWith(JSON.stringify(CLAIM), "--namespace", stack.namespace, "apply", "-f", "-");
-    // The check makes the new volume writable, which would otherwise use up the backup's retries.
-    await stack.configureAt("backup.check", "require");
+    await stack.configureAll({ backup: { schedule: "0 0 1 1 *", volume: CLAIM.metadata.name } });
     await stack.upped();
     await stack.kubectl("create", "job", job, `--from=cronjob/${stack.name}-backup`);
     const pod = await waitFor(

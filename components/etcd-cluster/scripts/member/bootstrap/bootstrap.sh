@@ -76,15 +76,31 @@ bootstrap_when_all_empty() {
         log_reason wait-bootstrap "WAITING to bootstrap a cluster of $1: ${missing%; }. No new cluster is created while data may exist. See docs/troubleshooting.md, 'Bootstrap is waiting'."
         return 1
     fi
-    if ! cluster_state_may_bootstrap; then
-        log_reason wait-all-empty "WAITING: all volumes are empty, but this stack has had a cluster, so none is bootstrapped. Restore a backup, or start without data: pulumi config set --plaintext confirmEmptyCluster $(cluster_state_get uid) && pulumi up. See docs/disaster-recovery.md, 'The namespace was deleted'."
-        return 1
-    fi
+    if ! bootstrap_is_permitted; then return 1; fi
     # A concurrent write may have reported data.
     until cluster_state_set "member-$ORDINAL" "started $2" "$(cluster_state_get version)"; do
         if ! kube_is_conflict || ! cluster_state_read || [ -n "$(cluster_state_get formed)$(cluster_state_get recovery-begun)$(report_missing "$(cluster_state_max_members)")" ]; then return 1; fi
     done
     bootstrap_plan "$1"
+}
+
+# bootstrap_is_permitted: whether the stack may start without data; otherwise reports why not. A bootstrap that has begun needs no survey.
+bootstrap_is_permitted() {
+    local why check
+    if ! cluster_state_may_bootstrap; then
+        why='this stack has had a cluster, so none is bootstrapped'
+    elif [ -n "$(report_started)" ]; then
+        return 0
+    elif ! check=$(cluster_state_due_survey); then
+        log_reason wait-api "WAITING to bootstrap: cannot read StatefulSet $SET_NAME"
+        return 1
+    elif [ -n "$check" ]; then
+        why="no cluster is bootstrapped until pulumi up has found that the store has no backups of $SET_NAME"
+    else
+        return 0
+    fi
+    log_reason wait-all-empty "WAITING: all volumes are empty, but $why. $(request_restore_advice). To start without data: $(cluster_state_confirm_command). See docs/disaster-recovery.md, 'Restore'."
+    return 1
 }
 
 # bootstrap_init_cluster_state [empty]: writes the initial keys of the cluster state in one patch: the bootstrap size, which later

@@ -154,8 +154,8 @@ reconcile_report_leaderless() {
 # reconcile_stale_request_hint: prints a hint if an earlier request is still set, since setting the same value again has no
 # effect. It never suggests repeating a restore, which would overwrite newer data.
 reconcile_stale_request_hint() {
-    if [ -z "$(cluster_state_get recover-from)" ] || [ -n "$(request_pending)$(cluster_state_get commanded)" ]; then return 0; fi
-    if [ -n "$(request_snapshot_name "$(cluster_state_get recover-from)")" ]; then
+    if [ -z "$(cluster_state_get configured)" ] || [ -n "$(request_pending)" ]; then return 0; fi
+    if [ -n "$(request_snapshot_name "$(cluster_state_get configured)")" ]; then
         printf ' recoverSnapshot is still set from an earlier recovery: unset it before you choose an ordinal (pulumi config rm recoverSnapshot).'
     else
         printf '%s' " recoverFrom still holds a completed or refused request. To repeat it, run $REPEAT_REQUEST."
