@@ -27,7 +27,7 @@ const DOWN = "docs/troubleshooting.md, 'A member is down'";
 const NO_LEADER = "docs/troubleshooting.md, 'No leader'";
 const PASSWORD = "docs/troubleshooting.md, 'Wrong root password'";
 const QUORUM_LOST = "docs/disaster-recovery.md, 'Quorum lost'";
-const FENCED = "docs/disaster-recovery.md, 'Fenced members after a recovery'";
+const FENCED = "docs/old-volumes.md, 'Fenced members after a recovery'";
 const V2 = "docs/migration.md, 'The v2 API'";
 const JOINING = "docs/migration.md, 'Migrate without downtime'";
 const RESIZE = "docs/operations.md, 'Resize volumes'";
@@ -151,7 +151,7 @@ export const CAUSES = {
         (found) =>
             run(
                 `snapshot save ${newSnapshotName(found.view.cluster.name)} --member ${found.member.ordinal}`,
-                "docs/disaster-recovery.md, 'Volumes from another namespace'",
+                "docs/old-volumes.md, 'Volumes from another namespace'",
                 "Restore a backup. If you have none, save this volume's database, and restore that file.",
                 UNCHANGED,
             )(found),
@@ -160,7 +160,7 @@ export const CAUSES = {
         "volume-rolled-back",
         setting(
             acceptVolumes,
-            "docs/disaster-recovery.md, 'Volume rollback'",
+            "docs/old-volumes.md, 'Volume rollback'",
             "Continue only if you rolled back all volumes on purpose.",
             "The writes since the volume snapshot are missing from this volume.",
         ),
@@ -181,7 +181,7 @@ export const CAUSES = {
             "Fix what Kubernetes names first, or revert the setting.",
         ),
     ],
-    "refused-clone": ["cloned-volume", inspect("docs/disaster-recovery.md, 'Cloned volume'")],
+    "refused-clone": ["cloned-volume", inspect("docs/old-volumes.md, 'Cloned volume'")],
     "refused-other-cluster": ["other-cluster", (found) => otherCluster(found.view, found.member)],
     restoring: recovering,
     "unready-certificate": [

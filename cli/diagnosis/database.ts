@@ -38,7 +38,7 @@ export function alarms(view: View): Found[] {
                       advice: "If no pulumi up is running, this finishes the rollback. To abandon it, unset confirmRollback, recoverSnapshot and recoverFrom first.",
                       next: "pulumi up",
                   }),
-            manual: "docs/disaster-recovery.md, 'Roll back to an earlier backup'",
+            manual: "docs/disaster-recovery.md, 'Roll back'",
         },
         !full.every(isRollbackAlarm) && {
             id: "database-full",

@@ -92,7 +92,7 @@ function refuseCopiedVolumes(view: View, { member }: RecoveryOptions): void {
     if (withData.length > 0 && withData.every(isFromOtherNamespace)) {
         throw refusal(
             view,
-            `the data of ${joinNames(withData)} comes from another namespace, so it needs a restore. See docs/disaster-recovery.md, 'Volumes from another namespace'.`,
+            `the data of ${joinNames(withData)} comes from another namespace, so it needs a restore. See docs/old-volumes.md, 'Volumes from another namespace'.`,
         );
     }
 }

@@ -14,10 +14,11 @@ import { waitFor } from "../../support/shell/wait";
 /** With `deletePvcsOnDestroy`, a plain deletion of the copied StatefulSet would delete the data. */
 const SETTINGS = { replicas: 2, deletePvcsOnDestroy: "true", backup: ON_VOLUME, clients: { orders: { admin: true } } };
 
-const [DELETE_COPIES, SHOW_REVISIONS, RESTORE] = runbook(
-    "Volumes from another namespace",
-    "docs/disaster-recovery.md",
-) as [string, string, string];
+const [DELETE_COPIES, SHOW_REVISIONS, RESTORE] = runbook("Volumes from another namespace", "docs/old-volumes.md") as [
+    string,
+    string,
+    string,
+];
 
 const uids = (stack: EtcdStack, kinds: string) =>
     stack.kubectl("get", kinds, "-o", "jsonpath={.items[*].metadata.uid}");

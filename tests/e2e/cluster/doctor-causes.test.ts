@@ -82,7 +82,7 @@ describe("etcd-cluster doctor repairs", function () {
         await stack.kubectl("delete", "pod", `${stack.name}-0`);
         const { next } = await diagnosed(stack, "other-namespace");
         // This stack is the volume's own, so the doctor takes the place of the last step's pulumi up.
-        const lastStep = runbook("Volumes from another namespace", "docs/disaster-recovery.md").at(-1)!;
+        const lastStep = runbook("Volumes from another namespace", "docs/old-volumes.md").at(-1)!;
         const commands = lastStep.replace("pulumi up\n", "");
         assert.ok(next.startsWith(commands.split("\n")[0]!), next);
         await typedIn(fs.mkdtempSync(`${process.env.TEST_WORK}/snapshot-`), stack, commands);

@@ -23,8 +23,8 @@ const STORE_PODS = [
     "backup-list",
     "backup-survey",
     "before-change",
+    "replay-template",
     "restore",
-    "restore-template",
     "safety-backup",
     "safety-template",
 ];
@@ -76,6 +76,7 @@ describe("the ServiceAccounts of backup pods", () => {
         ...Object.fromEntries([...STORE_PODS, "backup-gate"].map((pod) => [pod, backup])),
         restore,
         "restore-template": restore === backup ? backup : "db-restore-now",
+        "replay-template": restore === backup ? backup : "db-restore-now",
         "backup-metrics": metrics,
     });
 
@@ -130,12 +131,12 @@ describe("the Roles of backup pods", () => {
         assert.deepEqual(await patches({ ...KEYS, beforeChange: "off" }), [...always]);
     });
 
-    it("let a restore stop the members and start a safety backup only with confirmRollback", async () => {
-        const always = ["jobs/db-restore", "persistentvolumeclaims/datadir-db-1"];
+    it("let a restore start a safety backup only with confirmRollback", async () => {
+        const always = ["configmaps/db-formation", "jobs/db-restore", "persistentvolumeclaims/datadir-db-1"];
         const unconfirmed = await stack(KEYS, { confirmRollback: undefined });
         assert.deepEqual(unconfirmed.patches("restore"), always);
         assert.equal(unconfirmed.pods["safety-backup"], undefined);
-        const more = ["configmaps/db-backup", "configmaps/db-formation", "jobs/db-safety-backup"];
+        const more = ["configmaps/db-backup", "jobs/db-safety-backup"];
         assert.deepEqual((await stack(KEYS)).patches("restore"), [...always, ...more].sort());
     });
 
@@ -170,11 +171,12 @@ describe("the volumes of backup pods", () => {
             "before-change": backup,
             "safety-backup": backup,
             "safety-template": backup,
-            "restore-template": { fetch: store, "prepare-backup": etcd },
+            "restore-template": { "prepare-backup": etcd },
+            "replay-template": { courier: store, "prepare-backup": etcd },
             "backup-check": { "check-store": store },
             "backup-list": { courier: store },
             "backup-survey": { courier: store },
-            restore: { fetch: store, "prepare-backup": etcd },
+            restore: { courier: store, "prepare-backup": etcd },
             "backup-gate": {},
             "backup-metrics": {},
         });
@@ -257,8 +259,9 @@ describe("the ephemeral storage of backup pods", () => {
         [
             "backup save",
             "before-change save",
-            "restore fetch",
-            "restore-template fetch",
+            "replay-template prepare-backup",
+            "restore prepare-backup",
+            "restore-template prepare-backup",
             "safety-backup save",
             "safety-template save",
         ].map((at) => `${at} ${size}`);
@@ -276,7 +279,7 @@ describe("the ephemeral storage of backup pods", () => {
     it("is never limited to less than the request", async () => {
         const limits = async (limit: string) => {
             const all = await sizes({}, { helperResources: { limits: { "ephemeral-storage": limit } } }, "limits");
-            return all.filter((line) => / (save|fetch) /.test(line));
+            return all.filter((line) => / (save|prepare-backup) /.test(line));
         };
         assert.deepEqual(await sizes({}, {}, "limits"), []);
         assert.deepEqual(await limits("100Mi"), each("768Mi"));
@@ -287,8 +290,8 @@ describe("the ephemeral storage of backup pods", () => {
 describe("a confirmed rollback", () => {
     it("passes the confirmation to place.sh, and has a suspended safety backup that deletes nothing", async () => {
         const { pods, inputs } = await stack(KEYS);
-        const [fetch, , place] = pods.restore.spec.containers.map(variablesOf);
-        assert.deepEqual([fetch.BACKUP_SELECTOR, fetch.DESIRED_VERSION], ["latest", "3.6.16"]);
+        const [replay, , prepare, place] = pods.restore.spec.containers.map(variablesOf);
+        assert.deepEqual([replay.SOURCE, prepare.DESIRED_VERSION], ["backup:latest", "3.6.16"]);
         assert.deepEqual(
             [place.CONFIRMATION, place.SAFETY_JOB, place.SAFETY_RESULTS],
             [ROLLBACK.confirmRollback, "db-safety-backup", "db-backup"],

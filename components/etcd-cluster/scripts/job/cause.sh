@@ -23,7 +23,7 @@ cause_refresh() {
         echo "- data final the cluster is down: no pod has data, no other member answers, and no restore is requested. If the volumes are gone for good, restore a backup. $(request_restore_advice). See docs/troubleshooting.md, 'No leader'" >>"$SCRATCH_DIR/causes-new"
     fi
     if cause_kept_volumes_lack_quorum; then
-        echo "- quorum final the kept volumes have no quorum, and etcd-cluster doctor says why. If they were copied from another namespace, restore them as in docs/disaster-recovery.md, 'Volumes from another namespace'. Otherwise, if the other volumes are gone for good, run etcd-cluster recover, which loses the writes that only those volumes had" >>"$SCRATCH_DIR/causes-new"
+        echo "- quorum final the kept volumes have no quorum, and etcd-cluster doctor says why. If they were copied from another namespace, restore them as in docs/old-volumes.md, 'Volumes from another namespace'. Otherwise, if the other volumes are gone for good, run etcd-cluster recover, which loses the writes that only those volumes had" >>"$SCRATCH_DIR/causes-new"
     fi
     mv -f "$SCRATCH_DIR/causes-new" "$STATE_DIR/causes"
 }

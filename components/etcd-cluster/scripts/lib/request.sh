@@ -5,7 +5,7 @@
 # This command gives the request a new nonce. Unsetting and setting the request would need a `pulumi up` in between, and so a quorum.
 REPEAT_REQUEST="pulumi up --replace '**:RandomString::*-recovery'"
 # The remediation for a snapshot that does not fit on the volume.
-NO_SPACE_HINT="Raise storageSize, or restore onto an empty volume: see docs/disaster-recovery.md, 'The backup does not fit'"
+NO_SPACE_HINT="Raise storageSize, or restore onto an empty volume: see docs/disaster-recovery.md, 'The data does not fit'"
 
 # request_pending: prints the recovery request, unless it was already completed or refused.
 request_pending() {

@@ -35,7 +35,7 @@ identity_refuse_foreign_data() {
             return
         fi
         log_phase waiting
-        log_reason refused-clone "REFUSED: the volume of $POD_NAME holds a copy of the data of $SET_NAME-$(file_read "$DATA_ROOT/ordinal"), and one member cannot run twice. Nothing was changed. The copy is quarantined once the other members have a quorum. Without one it may be the last copy: move it to the volume of that ordinal. See docs/disaster-recovery.md, 'Cloned volume'."
+        log_reason refused-clone "REFUSED: the volume of $POD_NAME holds a copy of the data of $SET_NAME-$(file_read "$DATA_ROOT/ordinal"), and one member cannot run twice. Nothing was changed. The copy is quarantined once the other members have a quorum. Without one it may be the last copy: move it to the volume of that ordinal. See docs/old-volumes.md, 'Cloned volume'."
         sleep 5
     done
 }

@@ -55,7 +55,7 @@ export async function findKeptVolumes(
         options.authTokenType === undefined &&
             "This stack will use simple login tokens. If the destroyed one had JWTs, as the default of a join or of a version before 0.1.0, set authTokenType to jwt first.",
         used.length <= replicas / 2 &&
-            `That is ${used.length} of ${replicas} volumes. For copies, see docs/disaster-recovery.md, 'Volumes from another namespace'. Otherwise, if they are no quorum, run etcd-cluster recover afterwards. It loses the writes that only the missing volumes had.`,
+            `That is ${used.length} of ${replicas} volumes. For copies, see docs/old-volumes.md, 'Volumes from another namespace'. Otherwise, if they are no quorum, run etcd-cluster recover afterwards. It loses the writes that only the missing volumes had.`,
         "To delete their data for good, and start empty:",
         `  ${kubectlFor(api, namespace)} ${deletionArguments(left)} && pulumi up`,
         "With new EtcdCluster, confirmKeptVolumes is an argument. See docs/operations.md, 'Destroy and recreate'.",

@@ -15,7 +15,7 @@ const DESTROYED_ELSEWHERE =
 
 const OTHER_STACK = [
     "If another stack manages it, choose another name or namespace, or move it here with pulumi state move.",
-    "If a tool such as Velero has copied it into this namespace, see docs/disaster-recovery.md, 'Volumes from another namespace'.",
+    "If a tool such as Velero has copied it into this namespace, see docs/old-volumes.md, 'Volumes from another namespace'.",
 ];
 
 /**

@@ -28,7 +28,7 @@ accept_step() {
         obstacle=$(preflight_obstacle)
     fi
     if [ -n "$obstacle" ]; then
-        log_reason wait-recovery-blocked "acceptVolumes is blocked: $obstacle. Nothing was changed. See docs/disaster-recovery.md, 'Volume rollback'."
+        log_reason wait-recovery-blocked "acceptVolumes is blocked: $obstacle. Nothing was changed. See docs/old-volumes.md, 'Volume rollback'."
         return
     fi
     log "accepting the rolled-back volumes: $POD_NAME has the newest data, at revision $VOLUME_REVISION"

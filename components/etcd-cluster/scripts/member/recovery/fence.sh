@@ -23,7 +23,7 @@ fence_await_namespace() {
 
 # fence_report_namespace: sets the status of a member whose data comes from another namespace.
 fence_report_namespace() {
-    log_reason held-other-namespace "HELD: the volume of $POD_NAME was copied from namespace $(file_read "$DATA_ROOT/namespace"). etcd would connect to the members there, so it stays stopped. No data was changed. Restore a backup, or a snapshot of this volume. See docs/disaster-recovery.md, 'Volumes from another namespace'."
+    log_reason held-other-namespace "HELD: the volume of $POD_NAME was copied from namespace $(file_read "$DATA_ROOT/namespace"). etcd would connect to the members there, so it stays stopped. No data was changed. Restore a backup, or a snapshot of this volume. See docs/old-volumes.md, 'Volumes from another namespace'."
 }
 
 # fence_await_generation: reads the ConfigMap before etcd starts, if the API server answers (STATE_WAS_READ), and waits while it
@@ -105,7 +105,7 @@ fence_is_published() {
 
 # fence_report_generation: sets the status of a member that is fenced for another generation.
 fence_report_generation() {
-    log_reason held-generation "HELD: ConfigMap $CLUSTER_STATE_NAME says that the cluster was recovered from another member's disk ($(generation_current), cluster $(cluster_state_get formed)), and no recovered member answers. etcd stays stopped to prevent split brain. No data was changed. $POD_NAME rejoins once the recovered cluster serves. If that cluster is lost or never existed, correct the ConfigMap or recover from this ordinal. See docs/disaster-recovery.md, 'Fenced members after a recovery'."
+    log_reason held-generation "HELD: ConfigMap $CLUSTER_STATE_NAME says that the cluster was recovered from another member's disk ($(generation_current), cluster $(cluster_state_get formed)), and no recovered member answers. etcd stays stopped to prevent split brain. No data was changed. $POD_NAME rejoins once the recovered cluster serves. If that cluster is lost or never existed, correct the ConfigMap or recover from this ordinal. See docs/old-volumes.md, 'Fenced members after a recovery'."
 }
 
 # fence_await_rollback: runs after fence_await_generation and waits while the volume is rolled back. Returns when the data is
@@ -132,7 +132,7 @@ fence_await_rollback() {
 
 # fence_report_rollback: sets the status of a member with a rolled-back volume, and appends FENCE_HINT.
 fence_report_rollback() {
-    log_reason held-rolled-back "HELD: the volume of $POD_NAME was rolled back: it is at epoch $(epoch_on_volume) but was last seen at $(epoch_last_seen). It may lack writes that this member acknowledged, so etcd stays stopped. No data was changed. The member is replaced as soon as the others have a quorum. If you restored all volumes on purpose, set acceptVolumes to a new value and run pulumi up. See docs/disaster-recovery.md, 'Volume rollback'.$FENCE_HINT"
+    log_reason held-rolled-back "HELD: the volume of $POD_NAME was rolled back: it is at epoch $(epoch_on_volume) but was last seen at $(epoch_last_seen). It may lack writes that this member acknowledged, so etcd stays stopped. No data was changed. The member is replaced as soon as the others have a quorum. If you restored all volumes on purpose, set acceptVolumes to a new value and run pulumi up. See docs/old-volumes.md, 'Volume rollback'.$FENCE_HINT"
 }
 
 # fence_confirm_recovery: runs before etcd starts alone. Returns once the request is claimed, cancelled, or replaced by a restore.
