@@ -4,8 +4,9 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../components";
+import { bundle } from "../../components/etcd-cluster/resources/backup/archiver-bundle";
 import { hashOf, scriptsFor } from "../../components/etcd-cluster/resources/shared/scripts";
-import { registerCluster } from "../support/unit/component";
+import { findWorkload, registerCluster } from "../support/unit/component";
 import { CONFIGURATIONS } from "../support/unit/configurations";
 import { mockEngine, valueOf, warningsDuring, type Answers, type Registered } from "../support/unit/mocks";
 
@@ -27,11 +28,12 @@ describe("EtcdCluster", () => {
         assert.deepEqual(registered.map(({ type, name }) => `${type} ${name}`).sort(), [
             "etcd:index:EtcdCluster etcd",
             "kubernetes:apps/v1:StatefulSet etcd",
+            "kubernetes:batch/v1:Job etcd-restore-template",
             "kubernetes:batch/v1:Job etcd-rollout",
             "kubernetes:core/v1:ConfigMap etcd-certificates",
             "kubernetes:core/v1:ConfigMap etcd-formation",
             "kubernetes:core/v1:ConfigMap etcd-recovery",
-            ...[scriptsFor("member"), scriptsFor("rollout")]
+            ...[scriptsFor("member"), scriptsFor("rollout"), scriptsFor("backup")]
                 .map((scripts) => `kubernetes:core/v1:ConfigMap etcd-scripts-${hashOf(scripts)}`)
                 .sort(),
             "kubernetes:core/v1:Secret etcd-jwt-key",
@@ -44,6 +46,7 @@ describe("EtcdCluster", () => {
             "kubernetes:networking.k8s.io/v1:NetworkPolicy etcd",
             "kubernetes:policy/v1:PodDisruptionBudget etcd",
             "kubernetes:rbac.authorization.k8s.io/v1:Role etcd",
+            "kubernetes:rbac.authorization.k8s.io/v1:Role etcd-restore-template",
             "kubernetes:rbac.authorization.k8s.io/v1:Role etcd-rollout",
             "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd",
             "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd-rollout",
@@ -87,13 +90,12 @@ describe("EtcdCluster", () => {
                 "kubernetes:batch/v1:Job etcd-backup-survey",
                 "kubernetes:batch/v1:Job etcd-backup-volume",
                 "kubernetes:batch/v1:Job etcd-before-change",
-                "kubernetes:batch/v1:Job etcd-restore-template",
+                "kubernetes:batch/v1:Job etcd-replay-template",
                 "kubernetes:batch/v1:Job etcd-safety-template",
                 "kubernetes:core/v1:ConfigMap etcd-backup",
-                `kubernetes:core/v1:ConfigMap etcd-scripts-${hashOf(scriptsFor("backup"))}`,
+                `kubernetes:core/v1:ConfigMap etcd-scripts-${hashOf(bundle())}`,
                 "kubernetes:core/v1:ServiceAccount etcd-backup",
                 "kubernetes:rbac.authorization.k8s.io/v1:Role etcd-backup",
-                "kubernetes:rbac.authorization.k8s.io/v1:Role etcd-restore-template",
                 "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd-backup",
             ],
         );
@@ -267,14 +269,16 @@ describe("EtcdCluster", () => {
         needed.forEach((name) => assert.ok(clients.includes(name), `the client Service does not wait for ${name}`));
         // ServiceAccount, Role, RoleBinding, NetworkPolicy and PodDisruptionBudget share the name.
         assert.equal(before.filter((name) => name === "etcd").length, 5);
-        // The rollout waits for the StatefulSet, its own scripts and its RBAC objects.
-        const rollout = of("Job")[0]!.dependsOn;
+        // The rollout waits for the StatefulSet, the restore's template, its own scripts and its RBAC objects.
+        const rollout = findWorkload(registered, "Job").options.dependsOn;
         const access = ["etcd-rollout", "etcd-rollout", "etcd-rollout"];
         assert.deepEqual(rollout, [
             "etcd",
             "etcd-cluster-token",
             "etcd-formation",
             "etcd-recovery",
+            "etcd-restore-template",
+            "etcd-restore-template",
             ...access,
             `etcd-scripts-${hashOf(scriptsFor("rollout"))}`,
             "etcd-storage-migration",
@@ -288,7 +292,7 @@ describe("EtcdCluster", () => {
         const [, open] = await registerCluster();
         assert.deepEqual(names(open), ["etcd"]);
         const [, registered] = await registerCluster({ egress: "restricted" });
-        assert.deepEqual(names(registered), ["etcd", "etcd-egress"]);
+        assert.deepEqual(names(registered).sort(), ["etcd", "etcd-egress"]);
         const [set] = registered.filter(({ type }) => type.endsWith(":StatefulSet"));
         assert.ok(set!.options.dependsOn.includes("etcd-egress"));
     });
@@ -385,7 +389,7 @@ describe("EtcdCluster's arguments", () => {
         const [cluster, registered] = await registerCluster({ replicas: 5 }, {}, true);
         assert.equal(await isKnown(cluster.rootPassword), false);
         assert.equal(await isKnown(cluster.initialClusterToken), false);
-        assert.equal(registered.length, 41);
+        assert.equal(registered.length, 44);
         assert.equal((await valueOf(cluster.endpoints)).length, 5);
     });
 });

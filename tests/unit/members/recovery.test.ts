@@ -21,7 +21,7 @@ describe("a recovery request", () => {
         assert.deepEqual(await requestOf({ recoverFrom: 2 }), [`2 ${nonce}`, { recoverFrom: "2" }]);
         // A different file makes a different request.
         assert.deepEqual(await requestOf({ recoverFrom: 0, recoverSnapshot: "a.db" }), [
-            `0 ${nonce} a.db`,
+            `0 ${nonce} backup-${nonce}.db`,
             { recoverFrom: "0", recoverSnapshot: "a.db" },
         ]);
         // Removing `recoverFrom: 0` from a finished request must not repeat it.
@@ -49,7 +49,7 @@ describe("a recovery request", () => {
 
     it("for a backup adds the restore Job, and the rollout waits for it", async () => {
         const backup = { schedule: "@daily", volume: "claim" };
-        const [, without] = await registerCluster({ backup, recoverFrom: 1, recoverSnapshot: "backup.db" });
+        const [, without] = await registerCluster({ backup, recoverFrom: 1 });
         const [, registered] = await registerCluster({
             backup,
             recoverFrom: 1,
@@ -60,7 +60,13 @@ describe("a recovery request", () => {
             names(registered)
                 .filter((name) => !names(without).includes(name))
                 .sort(),
-            ["Job etcd-restore", "Role etcd-restore", "RoleBinding etcd-restore", "ServiceAccount etcd-restore"],
+            [
+                "Job etcd-restore",
+                "Role etcd-restore",
+                "RoleBinding etcd-restore",
+                "ServiceAccount etcd-restore",
+                "Stash etcd-restore-state",
+            ],
         );
         const of = (type: string, name: string) =>
             registered.find((each) => each.type.endsWith(`:${type}`) && each.name === name)!;
@@ -73,6 +79,6 @@ describe("a recovery request", () => {
         assert.deepEqual((annotations as Record<string, string>)["etcd-cluster/recover-from"], request);
         const text = JSON.stringify(of("Job", "etcd-restore").inputs);
         assert.ok(text.includes(`{"name":"RECOVERY","value":"${request}"}`), text);
-        assert.ok(text.includes('{"name":"BACKUP_SELECTOR","value":"20261127T030000Z"}'), text);
+        assert.ok(text.includes('{"name":"SOURCE","value":"backup:2026-11-27T03:00:00.000Z"}'), text);
     });
 });

@@ -7,7 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { EtcdClusterArgs } from "../../../components";
 import { targetAnnotation } from "../../../components/etcd-cluster/resources/rollout/running-version";
 import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
-import { registerCluster, rolloutTrigger, variablesOf } from "../../support/unit/component";
+import { findWorkload, registerCluster, rolloutTrigger, variablesOf } from "../../support/unit/component";
 import { valueOf } from "../../support/unit/mocks";
 
 describe("a new rollout", () => {
@@ -18,7 +18,7 @@ describe("a new rollout", () => {
         });
         const of = async (generation: number) => {
             const [, registered] = await registerCluster(given, answers(generation));
-            return JSON.stringify(registered.find(({ type }) => type === "kubernetes:batch/v1:Job")!.inputs);
+            return JSON.stringify(findWorkload(registered, "Job").inputs);
         };
         assert.equal(await of(7), await of(7));
         assert.notEqual(await of(7), await of(8));
@@ -42,14 +42,16 @@ describe("a new rollout", () => {
             const one = (type: string) => registered.find((each) => each.type.endsWith(type))!.inputs as any;
             const { metadata, spec } = one(":StatefulSet");
             const pvcRules = registered
-                .filter(({ type }) => type.endsWith(":Role"))
+                .filter(({ type, name }) => type.endsWith(":Role") && name !== "etcd-restore-template")
                 .flatMap(({ inputs }) => (inputs as any).rules)
                 .filter(({ resources }) => resources.includes("persistentvolumeclaims"));
             return {
                 template: spec.volumeClaimTemplates[0].spec.resources.requests.storage,
                 desired: metadata.annotations["etcd-cluster/storage-size"],
                 verbs: pvcRules.map(({ verbs }) => verbs.join()),
-                trigger: /"TRIGGER","value":"([0-9a-f]{16})"/.exec(JSON.stringify(one(":Job")))![1],
+                trigger: /"TRIGGER","value":"([0-9a-f]{16})"/.exec(
+                    JSON.stringify(findWorkload(registered, "Job").inputs),
+                )![1],
             };
         };
         const [before, after] = [await of("1Gi", "1Gi"), await of("5Gi", "1Gi")];
