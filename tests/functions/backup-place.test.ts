@@ -43,13 +43,19 @@ describe("the restore Job", () => {
         assert.deepEqual([status, verdict], [0, "the data is restored, and the logins work"]);
         assert.match(
             out,
-            /^describe, sleep, describe, unpack, accept, sleep, discard, sleep, cluster_state_set logins-recovered 1 nonce/,
+            /^describe, sleep, describe, unpack, accept, sleep, discard, sleep, cluster_state_set root made, cluster_state_set logins-recovered 1 nonce/,
         );
     });
 
     it("fails, without claiming that nothing was changed, if a login does not work afterwards", () => {
         const { status, verdict } = runPlace("facts_set failed 'login: app cannot log in'; check_logins");
         assert.deepEqual([status, verdict], [1, "login: app cannot log in. The data is restored"]);
+    });
+
+    it("records root as its own, so that the members accept it when auth is turned off and on again", () => {
+        const check = "cluster_state_read; facts_set checked yes; check_logins";
+        assert.match(runPlace(check).out, /cluster_state_set root made/);
+        assert.doesNotMatch(runPlace(`AUTH=off; ${check}`).out, /root made/);
     });
 
     it("checks the logins of a command's restore that an evicted pod has delivered", () => {

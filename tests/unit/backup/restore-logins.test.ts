@@ -1,4 +1,5 @@
 // What the container that settles a restore's logins gets from the stack.
+import type { V1JobSpec } from "@kubernetes/client-node";
 import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
@@ -7,11 +8,9 @@ import { registerCluster } from "../../support/unit/component";
 async function bcryptCost(args: EtcdClusterArgs): Promise<string | undefined> {
     const [, registered] = await registerCluster({ recoverSnapshot: "snapshot.db", ...args });
     const job = registered.find(({ name, type }) => name === "etcd-restore" && type.endsWith(":Job"))!;
-    const { containers } = job.inputs.spec.template.spec as {
-        containers: { name: string; env: { name: string; value: string }[] }[];
-    };
+    const { containers } = (job.inputs.spec as V1JobSpec).template.spec!;
     const { env } = containers.find(({ name }) => name === "prepare-backup")!;
-    return env.find(({ name }) => name === "ETCD_BCRYPT_COST")?.value;
+    return env!.find(({ name }) => name === "ETCD_BCRYPT_COST")?.value;
 }
 
 describe("the logins of a restore", () => {

@@ -382,6 +382,8 @@ check_logins() {
     facts_set doing 'checking the logins'
     facts_set restored "$(pod_client_url "$MEMBER")"
     await_containers checked 'checking the logins'
+    # No member has created this root. Without the record, they would refuse it after auth was turned off and on again.
+    if [ "$AUTH" != off ]; then cluster_state_ensure root made || log "cannot record root in ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"; fi
     logins_record || log "cannot record the users in ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
     echo 'the data is restored, and the logins work' >"$TERMINATION_LOG" || true
 }
