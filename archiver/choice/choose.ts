@@ -12,7 +12,6 @@ import type { StoreName } from "../store/wire";
 import { formatTime } from "../support";
 import {
     candidates,
-    formatCandidate,
     formatCandidates,
     lastOfEachId,
     ofClusters,
