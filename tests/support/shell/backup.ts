@@ -14,6 +14,7 @@ import type { EtcdBackupS3 } from "../../../components";
 import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
 import { storeEnvironment } from "../../../components/etcd-cluster/resources/backup/store";
 import type { Plain } from "../../../components/etcd-cluster/util/unresolved";
+import { ETCD } from "../../../tools/toolchain/pins";
 import { keepVariables } from "./backup-step";
 import type { Cluster } from "./cluster";
 import { environment, imageWithProgram } from "./environment";
@@ -396,7 +397,11 @@ export class Backup {
     /** Runs prepare.sh on the fetched backup, and sends the result to the member as place.sh does. */
     async prepareAndPlace(request: string, facts = ""): Promise<void> {
         fs.appendFileSync(this.pod.path("work/facts"), `request ${request}\n${facts}`);
+        // After the fact `ended`, prepare.sh exits instead of waiting to check the restored cluster.
+        fs.appendFileSync(this.pod.path("work/facts"), "ended yes\n");
+        Object.assign(this.pod.spec.env, { QUOTA_BYTES: String(2 ** 31), DESIRED_VERSION: ETCD });
         assert.equal(await this.run("prepare"), 0, this.verdict + this.pod.said);
+        assert.equal(this.fact("prepared"), "yes");
         const archive = this.pod.path("work/member.tar");
         await promisify(execFile)("tar", ["-cf", archive, "-C", this.pod.path("work/proof"), "."]);
         const [ordinal, , name] = request.split(" ");
