@@ -9,6 +9,7 @@ import { receiveSnapshot } from "../../etcd-client/snapshot-stream";
 import { callArguments, type Cluster } from "../cluster/cluster";
 import { extractError, waitForExit, succeeding } from "../cluster/kubectl";
 import type { Member } from "../cluster/view";
+import { removingAfterwards } from "../support/local-file";
 import { Refusal } from "../terminal/errors";
 import { log, formatSize } from "../terminal/output";
 
@@ -53,16 +54,14 @@ export async function sendFile(cluster: Cluster, args: string[], file: string): 
 }
 
 /** Saves a snapshot. The file gets its name only once its hash has been checked. */
-export async function downloadSnapshot(etcd: Connection, file: string): Promise<Snapshot> {
+export function downloadSnapshot(etcd: Connection, file: string): Promise<Snapshot> {
     const part = `${file}.part`;
-    try {
+    return removingAfterwards(part, async () => {
         await receiveSnapshot(etcd, fs.createWriteStream(part, { mode: 0o600, flush: true }));
         const snapshot = await checkSnapshot(part);
         fs.renameSync(part, file);
         return snapshot;
-    } finally {
-        fs.rmSync(part, { force: true });
-    }
+    });
 }
 
 export async function awaitTransfer(child: ChildProcess, progress: () => string): Promise<void> {

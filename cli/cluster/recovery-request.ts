@@ -36,6 +36,14 @@ export const hasBegun = ({ state }: View, { request }: Request): boolean => stat
 
 export const isRefused = ({ state }: View, { request }: Request): boolean => state?.["recovery-refused"] === request;
 
+export const VETOED = "a quorum exists, and has vetoed the request";
+
+/** What keeps the member from carrying out the request, as that member has reported it. */
+export function findObstacleOf({ state }: View, { request }: Request): string | undefined {
+    const hold = state?.["recovery-hold"] ?? "";
+    return hold.startsWith(`${request}: `) ? printable(hold.slice(request.length + 2)) : undefined;
+}
+
 export const hasExpired = (view: View, { expires }: Request, graceSeconds = 0): boolean =>
     (clusterTime(view) ?? 0) > Number(expires ?? Infinity) + graceSeconds;
 

@@ -1,11 +1,11 @@
 /** The findings about the database: its alarms and its size. */
-import { FULL_SHARE, RESERVE_BYTES } from "../../components/etcd-cluster/for-cli";
+import { FULL_SHARE, RECOVER_FROM, RESERVE_BYTES } from "../../components/etcd-cluster/for-cli";
 import { isHealthy, servingMembers } from "../cluster/evidence";
 import { wrongMembers } from "../cluster/hashes";
 import { liveBytes } from "../cluster/live-size";
 import { isRollbackAlarm } from "../cluster/membership";
 import { findRequest } from "../cluster/recovery-request";
-import { hasAlarm, largestDbSize, quotaBytes, type View } from "../cluster/view";
+import { findObject, hasAlarm, largestDbSize, quotaBytes, type View } from "../cluster/view";
 import { newSnapshotName } from "../support/local-file";
 import { compareHashes } from "./advice";
 import { SAFE, type Advice, type Found } from "./finding";
@@ -29,15 +29,7 @@ export function alarms(view: View): Found[] {
             id: "rollback",
             problem: "A rollback has stopped client writes.",
             data: SAFE,
-            ...(findRequest(view)?.backup
-                ? {
-                      advice: "This follows the rollback to its end.",
-                      next: resumingCommand(view, findRequest(view)!),
-                  }
-                : {
-                      advice: "If no pulumi up is running, this finishes the rollback. To abandon it, unset confirmRollback, recoverSnapshot and recoverFrom first.",
-                      next: "pulumi up",
-                  }),
+            ...finishRollback(view),
             manual: "docs/disaster-recovery.md, 'Roll back'",
         },
         !full.every(isRollbackAlarm) && {
@@ -46,6 +38,27 @@ export function alarms(view: View): Found[] {
             ...shrinkBelow(view, FULL_SHARE),
         },
     ];
+}
+
+function finishRollback(view: View): Pick<Advice, "advice" | "next"> {
+    const { cluster, state } = view;
+    const request = findRequest(view);
+    if (request?.backup) {
+        return { advice: "This follows the rollback to its end.", next: resumingCommand(view, request) };
+    }
+    const requested = findObject(view, "ConfigMap", cluster.names.recoveryRequest)?.metadata?.annotations?.[
+        RECOVER_FROM
+    ];
+    if (requested === undefined || requested === state?.recovered) {
+        return {
+            advice: "No restore is requested any more, so this resumes the writes.",
+            next: cluster.command("etcdctl -- alarm disarm"),
+        };
+    }
+    return {
+        advice: "If no pulumi up is running, this finishes the rollback. To abandon it, unset confirmRollback and recoverSnapshot first.",
+        next: "pulumi up",
+    };
 }
 
 function corruption(view: View): Advice {

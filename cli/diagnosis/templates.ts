@@ -7,7 +7,8 @@ import type { Found } from "./finding";
 /** In a stack without backups, the template for a file is needed only once someone restores. */
 export const missingTemplates = (view: View): Found => hasBackups(view) && findMissing(view);
 
-const hasBackups = (view: View): boolean => findObject(view, "ConfigMap", view.cluster.names.backup) !== undefined;
+export const hasBackups = (view: View): boolean =>
+    findObject(view, "ConfigMap", view.cluster.names.backup) !== undefined;
 
 function findMissing(view: View): Found {
     const { backupList, restoreTemplate, safetyTemplate, replayTemplate } = view.cluster.names;

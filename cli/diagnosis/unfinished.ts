@@ -25,9 +25,14 @@ export const unseen = (view: View): Found =>
     };
 
 /** The command that created the request, and that continues it. */
-export function resumingCommand({ cluster }: View, { backup, file }: Request): string {
-    return cluster.command(backup === undefined ? "recover" : `restore ${quoted(file ?? `backup:${backup}`)}`);
+export function resumingCommand({ cluster }: View, request: Request): string {
+    const { backup, file } = request;
+    return cluster.command(backup === undefined ? "recover" : restoreWords(request, file ?? `backup:${backup}`));
 }
+
+/** The words that restore `source`, and treat the users as that request did. */
+export const restoreWords = ({ users }: Request, source: string): string =>
+    `restore ${quoted(source)}${users === "source" ? " --users" : ""}`;
 
 export function pending(view: View): Found {
     const request = findPendingRequest(view);

@@ -22,6 +22,8 @@ export interface RecoveryOptions extends SafetyOptions {
     member?: number;
     /** The members whose volumes are permanently lost. */
     replace?: number[];
+    /** Whether a restore takes the source's users. */
+    users?: boolean;
 }
 
 export const RECOVER = "recover";
@@ -86,7 +88,11 @@ export function completePlan(view: View, { replace = [] }: RecoveryOptions, text
 }
 
 /** The earlier request of the same command, if that command has not finished. */
-export function resumable(view: View, purpose: string, { member }: RecoveryOptions): Request | undefined {
+export function resumable(
+    view: View,
+    purpose: string,
+    { member, users = false }: RecoveryOptions,
+): Request | undefined {
     const last = findRequest(view);
     const isRejoining =
         last?.purpose === RECOVER &&
@@ -95,6 +101,7 @@ export function resumable(view: View, purpose: string, { member }: RecoveryOptio
     const request = isRejoining ? last : (findPendingRequest(view) ?? unfinishedRestore(view, purpose));
     return request &&
         isSameCommand(request, purpose) &&
+        users === (request.users === "source") &&
         (member ?? requestedOrdinal(request)) === requestedOrdinal(request)
         ? request
         : undefined;

@@ -69,7 +69,12 @@ export async function createSafetyJob(view: View, request: Request): Promise<voi
 }
 
 /** A suspended copy of a template, with these values for the variables that it has. */
-function copyJobTemplate(view: View, template: string, name: string, values: Record<string, string>): V1Job {
+function copyJobTemplate(
+    view: View,
+    template: string,
+    name: string,
+    values: Record<string, string | undefined>,
+): V1Job {
     const job = findObject(view, "Job", template)!;
     const pod = copyPodTemplate(job);
     for (const variable of allContainers(pod.spec).flatMap(({ env }) => env ?? [])) {

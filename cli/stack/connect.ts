@@ -2,19 +2,37 @@
 import type { V1ConfigMap } from "@kubernetes/client-node";
 
 import { isInline, REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
+import { Project } from "../../stacks/project";
 import type { Cluster, Selection, StackRoute } from "../cluster/cluster";
 import { findCluster } from "../cluster/select";
 import { createPrivateFile } from "../support/private-file";
-import { NoCluster } from "../terminal/errors";
+import { NoCluster, UsageError } from "../terminal/errors";
+import { log } from "../terminal/output";
 import { locateInState, type Location } from "./location";
 import { adaptCommands } from "./printed";
 import { chooseAccess } from "./provider";
 import { Stack } from "./stack";
 
+/** Without any option, the selected stack of a project helps where the kubeconfig's context leads to no single cluster. */
 export async function selectCluster(selection: Selection, canLoseData: boolean): Promise<Cluster> {
-    if (selection.stack === undefined) {
-        return findCluster(selection, { canLoseData });
+    const { kubeconfig, context, namespace, name, stack } = selection;
+    if (stack !== undefined) {
+        return selectThroughStack(selection);
     }
+    try {
+        return await findCluster(selection, { canLoseData });
+    } catch (error) {
+        const mayUseStack = error instanceof UsageError && (kubeconfig ?? context ?? namespace ?? name) === undefined;
+        const cluster = mayUseStack && Project.find() && (await selectThroughStack(selection).catch(() => undefined));
+        if (!cluster) {
+            throw error;
+        }
+        log(`- using the selected stack's cluster, ${cluster.name} in namespace ${cluster.namespace}`);
+        return cluster;
+    }
+}
+
+async function selectThroughStack(selection: Selection): Promise<Cluster> {
     const stack = await Stack.select(selection.stack);
     return connectAndVerify(await locateInState(stack, await stack.readState(), selection), selection);
 }

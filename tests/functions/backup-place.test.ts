@@ -97,7 +97,7 @@ describe("the restore Job", () => {
     it("gives up early when the rclone image does not exist", () => {
         const events = `kube() { echo "7 Pod $POD_NAME $POD_UID Failed \\"Failed to pull image: not found\\""; }`;
         assert.deepEqual(
-            runPlace(`${clock(45)}\n${events}\nawait_backup`, {}),
+            runPlace(`${clock(45)}\n${events}\nawait containers client_runs`, {}),
             gaveUp(
                 "pod: set-1: cannot pull backup.nodeImage, backup.image or the etcd image: Failed to pull image: not found",
             ),
@@ -239,19 +239,27 @@ describe("the restore Job", () => {
         assert.equal(runPlace(`${clock(90)}\n${never}\nplace`).out, "sleep, sleep, describe, unpack, accept");
     });
 
-    const NOT_BEGUN = "held: set-1 has not begun within 300 s. etcd-cluster doctor shows what it waits for";
+    const NOT_BEGUN =
+        "held: set-1 has not started with the data within 600 s. etcd-cluster doctor shows what it waits for";
 
     it("does not take the obstacle of a different request for its own", () => {
         const blocked = `echo 'recovery-hold "1 earlier a.db: it is damaged"' >"$STATE_DIR/cluster-state"`;
         assert.deepEqual(
-            runPlace(`${clock(150)}\n${blocked}\nawait_outcome`),
+            runPlace(`${clock(300)}\n${blocked}\nawait_outcome`),
             gaveUp(NOT_BEGUN, "sleep, sleep, discard"),
         );
     });
 
-    it("waits for a member that has begun, however long it takes", () => {
+    it("gives up on a member that has begun and does not start, but leaves it the directory", () => {
         const begun = `echo 'recovery-begun "${REQUEST}"' >"$STATE_DIR/cluster-state"`;
-        assert.equal(runPlace(`${clock(150)}\n${begun}\nawait_outcome`).status, 99);
+        const { status, out, verdict } = runPlace(`${clock(300)}\n${begun}\nawait_outcome`);
+        assert.deepEqual([status, out], [1, "sleep, sleep"]);
+        assert.match(verdict!, /The restore has begun, and continues once that is fixed$/);
+    });
+
+    it("waits for a replay as long as that reports progress", () => {
+        const waits = (onSleep: string) => runPlace(`${clock(900, onSleep)}\nawait_containers prepared text`).status;
+        assert.deepEqual([waits('facts_set doing "$slept"'), waits(":")], [99, 1]);
     });
 
     it("keeps the directory of a restore that has begun and is blocked", () => {

@@ -155,7 +155,7 @@ describe("copying a backup to a member", () => {
             facts_set begun-prepare yes
             facts_set doing 'downloading it'
             clock_elapsed() { [ "$2" = 1800 ]; }
-            await_backup`);
+            await_containers prepared 'starting the download'`);
         assert.equal(status, 1);
         assert.match(
             out.at(-1)!,
@@ -168,7 +168,7 @@ describe("copying a backup to a member", () => {
             facts_set begun yes
             facts_set begun-prepare yes
             sleep() { facts_set prepared yes; }
-            await_backup`);
+            await_containers prepared 'starting the download'`);
         assert.match(said, /waiting: starting the download/);
     });
 
@@ -178,7 +178,7 @@ describe("copying a backup to a member", () => {
             facts_set begun yes
             facts_set begun-prepare yes
             facts_set failed 'choice: there is no verified backup of set (store:bucket)'
-            await_backup`);
+            await_containers prepared 'starting the download'`);
         assert.equal(status, 1);
         assert.match(
             out.at(-1)!,

@@ -39,7 +39,7 @@ export function checkRestore(view: View, source: Pick<Source, "given" | "isFile"
     refuseWithoutTemplates(view);
     if (!source.isFile && !findObject(view, "Job", cluster.names.replayTemplate)) {
         throw new Refusal(
-            `this cluster has neither backup nor recoverStore set, so it can restore only a file: ${cluster.command("restore FILE")}. See docs/disaster-recovery.md, 'Restore'.`,
+            "this cluster has neither backup nor recoverStore set, so it can restore only a snapshot file. See docs/disaster-recovery.md, 'Restore a snapshot file'.",
         );
     }
     if (hasAlarm(view, "CORRUPT")) {
@@ -86,13 +86,14 @@ function refuseUnlessLost(view: View, serves: boolean, options: RecoveryOptions)
     const { cluster } = view;
     if (serves) {
         throw new Refusal(
-            `the cluster serves, so name the source that is to replace its data: a snapshot file, backup:TIME, or one from ${cluster.command("backup list")}`,
+            `the cluster serves, so name the source that is to replace its data: a snapshot file, backup:TIME, or a backup's name.`,
+            cluster.command("backup list"),
         );
     }
     const survivor = findSurvivor(view);
     if (survivor) {
         throw new Refusal(
-            `${survivor.name} still has data, which may be newer than the store's. Only if that data is unusable, run ${cluster.command("restore backup:latest")}.`,
+            `${survivor.name} still has data, which may be newer than the store's. Only if that data is unusable, name the source backup:latest.`,
             cluster.command("recover"),
         );
     }
@@ -100,7 +101,7 @@ function refuseUnlessLost(view: View, serves: boolean, options: RecoveryOptions)
     if (silent.length > 0) {
         const ordinals = [...(options.replace ?? []), ...silent.map(({ ordinal }) => ordinal)].sort().join();
         throw new Refusal(
-            `no pod answers for ${joinNames(silent)}, whose disk may hold newer data than the store. If a pod returns with data, run ${cluster.command("recover")}. If the disks are gone for good, run ${cluster.command(`restore --replace ${ordinals}`)}`,
+            `no pod answers for ${joinNames(silent)}, whose disk may hold newer data than the store. If a pod returns with data, use recover instead.\nIf the disks are gone for good, run: ${cluster.command(`restore --replace ${ordinals}`)}`,
         );
     }
 }
@@ -123,12 +124,6 @@ export function planRestore(
     if (isRollback !== hasQuorum(view)) {
         throw new Refusal(
             `the cluster has ${isRollback ? "lost" : "gained"} its quorum meanwhile. Run the command again.`,
-        );
-    }
-    if (source.given === undefined && prepared.newer !== undefined) {
-        throw new Refusal(
-            `this stack's own store has newer data than recoverStore. For the older data, run ${cluster.command(`restore backup:${prepared.name}`)}.`,
-            cluster.command(`restore backup:${prepared.newer}`),
         );
     }
     const survivor = findSurvivor(view);

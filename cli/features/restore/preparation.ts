@@ -53,8 +53,14 @@ export async function awaitPreparation(
 
 const leadState = (pod?: V1Pod) => pod && containerStatuses(pod).find(({ name }) => name === RESTORE_CONTAINER)?.state;
 
-/** The other containers' failures reach the user through the leading one, whose message is "CAUSE: TEXT". */
+/** Unless they are killed, the other containers' failures reach the user through the leading one, whose message is "CAUSE: TEXT". */
 function throwIfFailed(pod?: V1Pod): void {
+    const killed = pod && containerStatuses(pod).find(({ state }) => state?.terminated?.reason === "OOMKilled");
+    if (killed) {
+        throw new Error(
+            `container ${killed.name} of the restore ran out of memory. Raise the memory limit in resources, or for a courier in helperResources. Nothing was changed.`,
+        );
+    }
     if (!pod || !(leadState(pod)?.terminated ?? pod.status?.phase === "Failed")) {
         return;
     }

@@ -7,9 +7,11 @@ import { disrupt } from "../../cluster/lock";
 import { createRequest, findRequest, findRestoreJob, newNonce, type Request } from "../../cluster/recovery-request";
 import { memberAt, quotaBytes, readView, type Member, type View } from "../../cluster/view";
 import { awaitSuccessor, deleteVolume } from "../../cluster/wait";
+import { hasBackups } from "../../diagnosis/templates";
 import { follow, resume } from "../../recovery/follow";
 import { awaitsCleanup, resumable, type RecoveryOptions } from "../../recovery/plan";
 import { attending, createSafetyJob, deleteRestoreJob, startRestoreJob } from "../../recovery/restore-job";
+import { refuseUnlessWritable } from "../../recovery/safety-copy";
 import { afterFirstChange, Refusal, UsageError } from "../../terminal/errors";
 import { log } from "../../terminal/output";
 import { carryOut, refuseIfChanged, type Plan } from "../../terminal/plan";
@@ -21,7 +23,6 @@ import { openSource, type Source } from "./source";
 export interface RestoreOptions extends RecoveryOptions {
     to?: string;
     prefix?: string;
-    users?: boolean;
 }
 
 export function restore(cluster: Cluster, options: RestoreOptions, argument?: string): Promise<number> {
@@ -70,6 +71,8 @@ async function restoreAll(cluster: Cluster, options: RestoreOptions, given?: str
                     RECOVERY: request,
                     SOURCE: source.variable,
                     SOURCE_USERS: options.users ? "yes" : "no",
+                    // Without a source, the user means this cluster's data, although recoverStore may still be set.
+                    STORES: given === undefined && hasBackups(current) ? "own" : undefined,
                 });
         });
         return await attending(cluster, request, async () => {
@@ -90,12 +93,16 @@ async function confirmAndApply(
 ): Promise<number> {
     const planFor = (view: View) => planRestore(view, source, prepared, id, options);
     const plan = planFor(await readView(cluster));
+    if (prepared.safety === "file") {
+        refuseUnlessWritable();
+    }
     const request: Request = {
         request: id,
         purpose: source.purpose,
         backup: prepared.name,
         file: source.snapshot && path.resolve(source.given!),
         confirmation: prepared.confirmation,
+        users: options.users ? "source" : undefined,
         safety: prepared.safety,
     };
     const apply = async () => {

@@ -42,6 +42,8 @@ export interface CommandRequest {
     backup?: string;
     /** The path of a snapshot file on the machine that ran the command. */
     file?: string;
+    /** Set if the user asked for the source's users. */
+    users?: "source";
     /** Where a restore keeps the keys that it replaces. */
     safety?: Safety;
 }

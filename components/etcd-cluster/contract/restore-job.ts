@@ -25,6 +25,8 @@ export interface RestoreVariables {
     /** `backup:SELECTOR`, `archive:SELECTOR` or `upload:BYTES`. */
     SOURCE: string;
     SOURCE_USERS: "yes" | "no";
+    /** `own` leaves `recoverStore` out. */
+    STORES?: "own";
 }
 
 /** Where the keys that a restore replaces are kept. It is `none` unless a cluster with keys serves. */

@@ -6,7 +6,9 @@ import * as path from "path";
 import { CHECKOUT } from "../../../tools/support/paths";
 import { secretOf } from "../../support/e2e/application-secret";
 import { cliOk, exits, killedWhen } from "../../support/e2e/cli";
+import { killContainer } from "../../support/e2e/faults";
 import { EtcdStack } from "../../support/e2e/stack";
+import { waitFor } from "../../support/shell/wait";
 
 /** A snapshot of etcd 3.5 with the key app/kept and the user app; see tests/support/fixtures/etcd-3.5.sh. */
 const THEIRS = path.join(CHECKOUT, "tests/support/fixtures/etcd-3.5.db.gz");
@@ -37,7 +39,7 @@ describe("a stack without backups", function () {
 
     it("changes nothing in a dry run, and needs a source while it serves", async () => {
         assert.match(await run(`etcd-cluster restore ${THEIRS} --dry-run`), /Keys: +2 in .* now has 0 in/);
-        assert.match(await run("etcd-cluster restore", 3), /restore FILE/);
+        assert.match(await run("etcd-cluster restore", 3), /only a snapshot file/);
         assert.equal(await get("app/kept"), "");
         await assertNothingIsLeft();
     });
@@ -102,4 +104,28 @@ describe("a stack without backups", function () {
             await assertNothingIsLeft();
         });
     }
+
+    /** Starts a restore, and kills the Job's pod without a chance to clean up. */
+    async function killingPodWhen(hasCome: () => Promise<unknown>, code: number): Promise<string> {
+        await put("state", "later");
+        const field = 'jsonpath={..containerStatuses[?(@.name=="place")].containerID}';
+        const kill = async () => {
+            await waitFor("the moment to kill", hasCome, { limit: 600 });
+            const id = await stack.kubectl("get", "pods", "-l", `job-name=${stack.name}-restore-now`, "-o", field);
+            killContainer(id.replace(/^.*\/\//, ""));
+        };
+        return (await Promise.all([run("etcd-cluster restore snapshot.db", code), kill()]))[0];
+    }
+
+    it("keeps its data and takes writes again if the Job is killed while writes are stopped", async () => {
+        assert.match(await killingPodWhen(MOMENTS["writes are stopped"]!, 1), /not restored/);
+        assert.equal(await get("state"), "later");
+        await put("state", "writable");
+    });
+
+    it("still checks the logins if the Job is killed while the member restores", async () => {
+        await killingPodWhen(() => state("recovery-begun"), 0);
+        assert.deepEqual([await get("state"), await state("logins-recovered")], ["saved", await state("recovered")]);
+        await assertNothingIsLeft();
+    });
 });

@@ -139,6 +139,7 @@ describe("the advice for any two faults", () => {
         assert.deepEqual([...seen].sort(), [
             "back",
             "etcdctl",
+            "list",
             "reclaim",
             "recover",
             "replace",

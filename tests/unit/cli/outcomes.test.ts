@@ -11,6 +11,7 @@ import type { Finding } from "../../../cli/diagnosis/finding";
 import { summarize } from "../../../cli/features/check/summary";
 import { advise } from "../../../cli/features/doctor/accepted-advice";
 import { PASSWORD_ROTATION } from "../../../cli/features/rotate/root-password";
+import type { Request } from "../../../cli/cluster/recovery-request";
 import { follow } from "../../../cli/recovery/follow";
 import type { Result } from "../../../cli/terminal/plan";
 import { CONTRACT_VERSION } from "../../../components/etcd-cluster/for-cli";
@@ -109,28 +110,34 @@ describe("a finished restore", () => {
     const SAFETY = "20261127T030000Z-42-0a1b2c3d-0000-0000-0000-0a1b2c3d4e5f";
     const job: KubernetesObject = { kind: "Job", metadata: { name: "db-safety-now", uid: "safety" } };
 
-    function finish(run: string, confirmation?: string): Promise<Result> {
-        const request = { request: "0 n backup-n.db", purpose: "restore backup:b1", backup: "b1", confirmation };
+    function finish(run: string, more: Partial<Request> = { safety: "store" }): Promise<Result> {
+        const request = { request: "0 n backup-n.db", purpose: "restore backup:b1", backup: "b1", ...more };
         const cluster = clusterWith([
             job,
-            configMap("db-formation", { recovered: request.request }),
+            configMap("db-formation", { recovered: request.request, "logins-recovered": request.request }),
             configMap("db-backup", { proven: `store:bucket/db/c1/${SAFETY}.db.gz`, "proven-run": run }),
         ]);
         return follow(cluster, request, { text: [], steps: [], risks: [] });
     }
 
+    it("undoes --users too, and names a local safety copy", async () =>
+        assert.match(
+            (await finish("scheduled", { safety: "file", users: "source" })).text,
+            /To undo this: etcd-cluster restore db-before-restore-n\.db --users$/,
+        ));
+
     it("prints the command that undoes a rollback", async () => {
-        const { text, value } = await finish("safety", "b1@c1");
+        const { text, value } = await finish("safety");
         const undo = `etcd-cluster restore backup:${SAFETY}`;
-        assert.ok(text.endsWith(`To undo the rollback: ${undo}`), text);
+        assert.ok(text.endsWith(`To undo this: ${undo}`), text);
         assert.deepEqual(value, { recovered: true, alreadyDone: false, undo });
     });
 
     it("does not take a later backup for the safety backup", async () =>
-        assert.match((await finish("scheduled", "b1@c1")).text, /To undo the rollback.*etcd-cluster backup list$/));
+        assert.match((await finish("scheduled")).text, /To undo this.*etcd-cluster backup list$/));
 
     it("has nothing to undo if the cluster was down", async () =>
-        assert.doesNotMatch((await finish("safety")).text, /undo/));
+        assert.doesNotMatch((await finish("safety", { safety: "none" })).text, /undo/));
 });
 
 describe("a rotation of the root password", () => {

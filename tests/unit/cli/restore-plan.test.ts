@@ -24,14 +24,9 @@ describe("a restore without a source", () => {
         }));
 
     it("is refused while a disk may hold newer data, until --replace names it", () => {
-        assert.throws(check([empty(0), silent(1), silent(2)], [2]), /db-1, whose disk .* restore --replace 1,2/);
+        assert.throws(check([empty(0), silent(1), silent(2)], [2]), /db-1, whose disk [^]* restore --replace 1,2/);
         check([empty(0), silent(1), silent(2)], [1, 2])();
     });
-
-    it("does not take recoverStore's data while the stack's own store has newer", () =>
-        assert.throws(() => restorePlan(supported([empty(0)]), {}, { newer: "b2" }, { given: undefined }), {
-            next: "etcd-cluster restore backup:b2 --context 'my context'",
-        }));
 });
 
 describe("the plan of a restore", () => {

@@ -35,10 +35,8 @@ type Mount = k8s.types.input.core.v1.VolumeMount;
 type Volume = k8s.types.input.core.v1.Volume;
 type Template = k8s.types.input.core.v1.PodTemplateSpec;
 
-/** In the part of the archive that is older than a day, an hour of writes may lie between two bases. */
-const REPLAY_SECONDS = 3 * 3600;
-/** A backstop for the scripts' timeouts: an hour each to prepare, to stop a serving cluster and to start, besides a replay or an upload. */
-export const RESTORE_DEADLINE_SECONDS = 3 * 3600 + REPLAY_SECONDS;
+/** A backstop for the scripts' timeouts: an hour each to prepare, to stop a serving cluster and to start, and three for a replay or an upload. */
+export const RESTORE_DEADLINE_SECONDS = 6 * 3600;
 
 const POD_KEYS = [...RESTORING_KEYS, "backup", "recoverStore", "etcdFlags"] as const;
 type PodOptions = OptionsIn<typeof POD_KEYS>;
@@ -116,7 +114,6 @@ function placeContainer(options: PodOptions, env: Variables, restore: Restore): 
                 SOURCE: restore.source,
                 QUOTA_BYTES: String(options.quotaBackendBytes),
                 LOGINS: loginsVariable(restore.logins),
-                CLIENT_SECONDS: restore.isInStore && String(REPLAY_SECONDS),
                 ...(options.backup && { SAFETY_JOB: restore.safetyJob, SAFETY_RESULTS: namesOf(options.name).backup }),
             }),
         ],

@@ -50,8 +50,8 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 : "${SOURCE:?}"                           # backup:SELECTOR, archive:SELECTOR, file:NAME on the member's volume, or upload:BYTES
 : "${QUOTA_BYTES:?}"
 WAIT_SECONDS=${WAIT_SECONDS:-600}         # seconds to wait for the API server, the other containers or the member
-OUTCOME_SECONDS=${OUTCOME_SECONDS:-300}   # timeout for the member to begin
-CLIENT_SECONDS=${CLIENT_SECONDS:-1800}    # timeout for the source and prepare.sh
+OUTCOME_SECONDS=${OUTCOME_SECONDS:-600}   # timeout for the member to start with the data
+CLIENT_SECONDS=${CLIENT_SECONDS:-1800}    # timeout for one step of the source or of prepare.sh
 FAILURE_RECORDER=true                     # a failed restore must not raise a backup alert
 env_use_state_dir "$STATE_DIR/place"      # the containers have separate PID namespaces, so $$ is not unique
 
@@ -66,6 +66,10 @@ main() {
     # shellcheck disable=SC2034 # read by job/pods.sh and job/cause.sh
     STS_REPLICAS=0 REVISION=''
     facts_set request "$RECOVERY"
+    # A file has no container of its own.
+    case $SOURCE in
+        file:* | upload:*) facts_set begun yes ;;
+    esac
     await 'the cluster-state ConfigMap' read_cluster
     if [ -n "$(facts_get life)" ]; then
         deliver
@@ -83,10 +87,11 @@ main() {
 
 # deliver: steps 1 to 5 of the header.
 deliver() {
+    await 'the other containers to start' client_runs
     if [ -n "$(facts_get serving)" ]; then check_updates; fi
     measure_room
     get_file
-    await_backup
+    await_containers prepared 'starting the download'
     check_room "$(target_needed_kb)"
     approval_await || give_up unconfirmed "$WHY"
     place
@@ -141,7 +146,6 @@ get_file() {
             ;;
         *) return 0 ;;
     esac
-    facts_set begun yes
     check_size
     upload_receive "$SOURCE" || give_up file "$WHY"
 }
@@ -234,23 +238,17 @@ is_settled() {
     is_completed || [ "$(cluster_state_get recovery-refused)" = "$RECOVERY" ] || [ "$(cluster_state_get superseded)" = "$RECOVERY" ]
 }
 
-# await_backup: waits until the data directory is ready.
-await_backup() {
-    await 'the other containers to start' client_runs
-    await_containers prepared 'starting the download'
-}
-
 # await_containers FACT TEXT: waits for the other containers, which have their own timeouts and report their failures, unless they are
-# killed. TEXT is the status until they report one.
+# killed. TEXT is the status until they report one. A long replay changes its status as it goes.
 await_containers() {
-    local since failure doing
-    since=$(clock_now)
+    local since failure doing previous=''
     until [ -n "$(facts_get "$1")" ]; do
         failure=$(facts_get failed)
         if [ -n "$failure" ]; then give_up "${failure%%:*}" "${failure#* }"; fi
         if [ "$1" = prepared ]; then check_size; fi
         doing=$(facts_get doing)
         doing=${doing:-$2}
+        if [ "$doing" != "$previous" ]; then since=$(clock_now) previous=$doing; fi
         if clock_elapsed "$since" "$CLIENT_SECONDS"; then
             give_up client "no result came within $CLIENT_SECONDS s and no error was reported while $doing. A container may have run out of memory; see kubectl describe pod $POD_NAME"
         fi
@@ -358,9 +356,8 @@ await_outcome() {
             obstacle=$(cluster_state_get recovery-hold)
             abandon "the recovery is blocked on $TARGET: ${obstacle#*: }"
         fi
-        if has_begun; then since=$(clock_now); fi
         if clock_elapsed "$since" "$OUTCOME_SECONDS"; then
-            abandon "$TARGET has not begun within $OUTCOME_SECONDS s. etcd-cluster doctor shows what it waits for"
+            abandon "$TARGET has not started with the data within $OUTCOME_SECONDS s. etcd-cluster doctor shows what it waits for"
         fi
         log_status "waiting: $TARGET is starting with the restored data"
         event_report_status
@@ -372,7 +369,11 @@ await_outcome() {
 
 # abandon TEXT: gives up on the member. A restore that has begun keeps its directory, because no later pod could prepare it again.
 abandon() {
-    if ! has_begun; then target_discard; fi
+    if ! has_begun; then
+        target_discard
+    elif [ "$UNTOUCHED" != "$ROLLBACK_BEGUN" ]; then
+        UNTOUCHED='The restore has begun, and continues once that is fixed'
+    fi
     give_up held "$1"
 }
 

@@ -1,0 +1,115 @@
+/** The command's part once a restore is requested: it reports what the Job does, and steps in where the Job cannot go on. */
+import { RESTORE_CONTAINER } from "../../components/etcd-cluster/for-cli";
+import { isRollbackAlarm } from "../cluster/membership";
+import { findPodFailure, pollJob } from "../cluster/pods";
+import {
+    findObstacleOf,
+    findRestoreJob,
+    hasBegun,
+    isCompleted,
+    isRefused,
+    VETOED,
+    type Request,
+} from "../cluster/recovery-request";
+import { jobEndCondition, readView, type View } from "../cluster/view";
+import { log, logOnce, printable } from "../terminal/output";
+import { deleteRestoreJob, fetchRestoreProgress, fetchRestoreStatus, startRestoreJob } from "./restore-job";
+import { saveSafetyCopy } from "./safety-copy";
+
+export class RestoreProgress {
+    private readonly report = logOnce();
+    /** "CAUSE: TEXT", if the Job has failed. */
+    private failure?: string;
+    private hasRestartedJob = false;
+
+    constructor(private readonly request: Request) {}
+
+    /** Call it first for each view. */
+    async read(view: View): Promise<void> {
+        const { cluster } = view;
+        const job = findRestoreJob(view, this.request);
+        if (!job) {
+            this.failure = undefined;
+            return;
+        }
+        const [{ pods, obstacle }, lines] = await Promise.all([
+            pollJob(cluster, cluster.names.restoreNow),
+            fetchRestoreProgress(cluster),
+        ]);
+        [...(obstacle ? [`waiting: ${obstacle}`] : []), ...lines].forEach(this.report);
+        const end = jobEndCondition(job);
+        const message = pods?.length ? findPodFailure(pods.at(-1)!, RESTORE_CONTAINER) : undefined;
+        this.failure = end?.type === "Failed" ? (message ?? printable(end.message ?? "the Job failed")) : undefined;
+    }
+
+    /** Why a request that has not begun never will. The Job overrides the veto in a rollback. This also saves the safety copy. */
+    async findObstacle(view: View): Promise<string | undefined> {
+        const { request, file, safety } = this.request;
+        const job = findRestoreJob(view, this.request);
+        if (!job || job.spec?.suspend) {
+            return `Job ${view.cluster.names.restoreNow} was ${job ? "suspended" : "deleted"}`;
+        }
+        if (jobEndCondition(job)) {
+            return this.failure ?? (isRefused(view, this.request) ? VETOED : undefined);
+        }
+        const status = file || safety === "file" ? await fetchRestoreStatus(view.cluster, request) : undefined;
+        if (status?.needs === "file") {
+            return "the Job's pod was replaced, and has lost the file. Run the command again";
+        }
+        if (status?.needs !== "safety-copy") {
+            return undefined;
+        }
+        return saveSafetyCopy(view, request).then(
+            () => undefined,
+            (error: Error) => `cannot save the safety copy: ${error.message}. The data is unchanged`,
+        );
+    }
+
+    /** Deletes the Job of a withdrawn request. A pod that was killed has not resumed client writes, so this does. */
+    async abandon(view: View): Promise<void> {
+        const { cluster } = view;
+        if (findRestoreJob(view, this.request)) {
+            await deleteRestoreJob(cluster);
+        }
+        const current = await readView(cluster);
+        const alarms = current.membership?.alarms ?? [];
+        const isClaimed = hasBegun(current, this.request) || isCompleted(current, this.request);
+        // etcdctl can only disarm all alarms.
+        if (!isClaimed && alarms.length > 0 && alarms.every(isRollbackAlarm)) {
+            log("- resuming client writes");
+            await cluster.etcdctl(current.members.find(({ report }) => report?.hasQuorum)!.name, ["alarm", "disarm"]);
+        }
+    }
+
+    /** A member that has begun goes on without the Job, unless it is blocked. */
+    throwIfBlocked(view: View): void {
+        if (this.failure && findObstacleOf(view, this.request)) {
+            throw new Error(this.failure);
+        }
+    }
+
+    /** Whether the restored cluster accepts the logins. If the Job has ended before it could check them, a new one only does that. */
+    async hasCheckedLogins(view: View): Promise<boolean> {
+        const { request } = this.request;
+        const job = findRestoreJob(view, this.request);
+        if (view.state?.["logins-recovered"] === request) {
+            return true;
+        }
+        if (job && !job.spec?.suspend && !jobEndCondition(job)) {
+            return false;
+        }
+        if (this.hasRestartedJob) {
+            const why = this.failure ?? "its Job has ended early";
+            throw new Error(
+                `the data is restored, but the logins are not checked: ${why}. Next: ${view.cluster.command("doctor")}`,
+            );
+        }
+        this.hasRestartedJob = true;
+        await startRestoreJob(view, view.cluster.names.restoreTemplate, {
+            RECOVERY: request,
+            SOURCE: "upload:0",
+            SOURCE_USERS: "no",
+        });
+        return false;
+    }
+}
