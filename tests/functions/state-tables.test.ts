@@ -144,9 +144,9 @@ describe("scripts/README.md", () => {
 });
 
 describe("NOTES in member/volume.sh", () => {
-    it("is the README's volume table without the directories", () => {
+    it("is the README's volume table without the directories and the uploaded snapshot", () => {
         const [, notes] = /^NOTES='(.*)'$/m.exec(codeOf("member/volume.sh"))!;
-        const files = namesUnder("Files on the volume").filter((name) => !name.endsWith("/"));
+        const files = namesUnder("Files on the volume").filter((name) => !/[/]$|[.]db$/.test(name));
         assertSameNames(notes!.split(" "), files);
     });
 });

@@ -138,7 +138,9 @@ export class Preparation {
 
     /** The number of leases in the prepared data. A running etcd would let them expire. */
     async countLeases(): Promise<number> {
-        const code = `. "$SCRIPTS_DIR/backup/lib/bolt.sh"; bolt_values "$WORK_DIR/proof/member/snap/db" lease | wc -l`;
+        const code = `
+            for each in lib/env lib/text lib/clock backup/lib/bolt; do . "$SCRIPTS_DIR/$each.sh"; done
+            bolt_values "$WORK_DIR/proof/member/snap/db" lease | wc -l`;
         return Number(await must([`${this.request.stack.bin}/sh`, "-c", code], { env: this.environment }));
     }
 
