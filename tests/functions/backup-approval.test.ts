@@ -13,8 +13,20 @@ const place = (facts: Record<string, string>, env: Record<string, string> = {}) 
     step("backup/place", { ...PREPARED, ...facts }).with({ RECOVERY: REQUEST, SAFETY_JOB: "safety", ...env });
 
 describe("a restore by the config keys", () => {
-    const refusal = (facts: Record<string, string>, CONFIRMATION = "") =>
-        place(facts, { CONFIRMATION }).run('approval_await || echo "$WHY"').out.join();
+    const refusal = (facts: Record<string, string>, CONFIRMATION = "", metrics = "") =>
+        place(facts, { CONFIRMATION })
+            .run(
+                `etcd_http_get() { case $1 in *set-1.*) printf '${metrics}' | grep . ;; *) return 1 ;; esac; }
+                approval_await || echo "$WHY"`,
+            )
+            .out.join();
+
+    it("does not replace the data of a member that runs without a quorum unasked, but that of a learner", () => {
+        const metrics = (learner: number) => `etcd_server_id{server_id="b7"} 1\\netcd_server_is_learner ${learner}\\n`;
+        assert.match(refusal({}, "", metrics(0)), /^set-1 still has data.*@b7'.* set recoverFrom 1'/);
+        assert.equal(refusal({}, `${STEM}@b7`, metrics(0)), "");
+        assert.equal(refusal({}, "", metrics(1)), "");
+    });
 
     it("needs no confirmation for a lost cluster, or for one that serves without keys", () => {
         assert.equal(refusal({}), "");

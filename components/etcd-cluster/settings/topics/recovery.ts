@@ -60,7 +60,7 @@ export const RECOVERY = {
         check: isConfirmation,
         allowed: "SOURCE@CLUSTER-ID, as pulumi up prints it when a restore needs a confirmation",
         description:
-            "Confirms that `recoverSnapshot` replaces the keys of a serving cluster, or newer data in the store. `pulumi up` prints the value, which works once",
+            "Confirms that `recoverSnapshot` replaces the keys of a serving cluster, the data of a running member, or newer data in the store. `pulumi up` prints the value, which works once",
         details: "The value names the source and the cluster ID. Without it, `pulumi up` changes nothing",
         examples: ["20261127T030000Z-48211-0b2c0000-0000-4000-8000-000000000000@cdf818194e3a8c32"],
         needs: { recoverSnapshot: "backup:latest", backup: { schedule: "@daily", volume: "backups" } },

@@ -595,9 +595,10 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      */
     recoverStore?: EtcdRecoverStore;
     /**
-     * Confirms that `recoverSnapshot` replaces the keys of a serving cluster, or newer data in the store. `pulumi up`
-     * prints the value, which works once. The value names the source and the cluster ID. Without it, `pulumi up`
-     * changes nothing. Changing it stops client writes, takes a safety backup and restores, if the value matches.
+     * Confirms that `recoverSnapshot` replaces the keys of a serving cluster, the data of a running member, or newer
+     * data in the store. `pulumi up` prints the value, which works once. The value names the source and the cluster ID.
+     * Without it, `pulumi up` changes nothing. Changing it stops client writes, takes a safety backup and restores, if
+     * the value matches.
      * @default none
      */
     confirmRollback?: pulumi.Input<string>;

@@ -134,6 +134,10 @@ export const GENERATIONS: Case[] = [
                     await describes(world, survivor, /no leader/);
                     await putSnapshot(world, survivor, file);
                     await stack.configure({ recoverFrom: survivor, recoverSnapshot: "snapshot.db" });
+                    const { text } = await stack.up();
+                    await stack.configure({
+                        confirmRollback: /confirmRollback (\S+)'/.exec(text)?.[1] ?? assert.fail(text),
+                    });
                     rolling = stack.up();
                     await waitFor("the new generation to acknowledge a write", () => ofNewGeneration().length > 0, {
                         limit: 300,
@@ -171,6 +175,7 @@ export const GENERATIONS: Case[] = [
                 witness.acknowledged.filter(({ clusterId, key }) => clusterId !== old && !found.has(key)),
             );
             assert.deepEqual(lost, [], "writes that the new generation acknowledged are lost");
+            await stack.unset("confirmRollback");
             await stack.unset("recoverSnapshot");
             await stack.unset("recoverFrom");
             await stack.upped();

@@ -4,7 +4,8 @@
 # changes the cluster ID, so a confirmation works only once.
 #
 #   the command       reads the plan through ../for-cli.sh, asks the user, and then writes the request with its confirmation
-#   the config keys   need confirmRollback only to replace the keys of a serving cluster, or a newer history in the store
+#   the config keys   need confirmRollback only to replace the keys of a serving cluster, the data of a member that still runs, or a
+#                     newer history in the store. The last two have that member's or history's ID in place of the cluster's
 #
 # Sets: CONFIRMATION WHY
 
@@ -35,6 +36,8 @@ approval_expected() {
     local id=none
     if [ -n "$(facts_get serving)" ]; then
         id=$(facts_get life)
+    elif [ -n "$(facts_get survivor)" ]; then
+        id=$(facts_get survivor | cut -d ' ' -f 2)
     elif [ -z "$COMMANDED" ] && [ -n "$(facts_get newer)" ]; then
         id=$(facts_get newer | cut -d ' ' -f 2)
     fi
@@ -54,6 +57,7 @@ approval_safety() {
 
 # approval_await: succeeds if the plan is approved; fails with WHY.
 approval_await() {
+    if [ -z "$COMMANDED$(facts_get serving)" ]; then approval_find_survivor; fi
     facts_set safety "$(approval_safety)"
     facts_set confirmation "$(approval_expected)"
     if [ -z "$COMMANDED" ]; then
@@ -66,6 +70,18 @@ approval_await() {
     [ "$CONFIRMATION" = "$(facts_get confirmation)" ]
 }
 
+# approval_find_survivor: records the first voter whose etcd runs without a quorum, as "ORDINAL MEMBER_ID". The user may have set
+# recoverFrom to recover from it, beside a recoverSnapshot that was left over.
+approval_find_survivor() {
+    local i
+    for i in $(pod_ordinals "$MAX_REPLICAS"); do
+        if etcd_read_metrics "$(pod_metrics_url "$i")" && [ "$IS_LEARNER" = 0 ]; then
+            facts_set survivor "$i $SERVER_ID"
+            return
+        fi
+    done
+}
+
 # approval_is_requested: whether the command has written this Job's request.
 approval_is_requested() {
     cluster_state_read && [ "$(cluster_state_get recover-from)" = "$RECOVERY" ] && approval_read_confirmation
@@ -73,7 +89,8 @@ approval_is_requested() {
 
 # approval_check_keys: succeeds unless the config keys lack a confirmation that the plan needs; fails with WHY.
 approval_check_keys() {
-    local confirm newer
+    local confirm newer survivor
+    survivor=$(facts_get survivor | cut -d ' ' -f 1)
     confirm="If you want that, run 'pulumi config set confirmRollback $(facts_get confirmation)'"
     newer=$(facts_get newer)
     if [ "$(facts_get safety)" = file ]; then
@@ -81,6 +98,8 @@ approval_check_keys() {
         return 1
     elif [ "$(facts_get safety)" = store ]; then
         WHY="the cluster has a quorum, so a restore would discard its writes. $confirm; if not, unset recoverSnapshot. The plan: $(approval_summary)"
+    elif [ -n "$survivor" ]; then
+        WHY="$SET_NAME-$survivor still has data, which may be newer, and a restore would discard it. $confirm. To keep that data, run 'pulumi config rm recoverSnapshot && pulumi config set recoverFrom $survivor'. The plan: $(approval_summary)"
     elif [ -z "$(facts_get serving)" ] && [ -n "$newer" ]; then
         WHY="this would pass over newer data in this stack's store, so the request may be left over from an earlier restore. $confirm. For the newer data, run 'pulumi config set recoverSnapshot backup:${newer%% *}'. The plan: $(approval_summary)"
     else
