@@ -9,6 +9,9 @@ message KeyValue { bytes key = 1; int64 modRevision = 3; bytes value = 5; int64 
 message Event { bool isDelete = 1; KeyValue kv = 2; }
 message StoredPut { bytes kv = 2; }
 message StoredLease { int64 id = 1; int64 ttl = 2; }
+message StoredUser { string name = 1; repeated string roles = 3; }
+message StoredRole { string name = 1; repeated bytes permissions = 2; }
+message Permission { int32 type = 1; bytes key = 2; bytes rangeEnd = 3; }
 
 message RangeRequest {
     bytes key = 1; bytes rangeEnd = 2; int64 limit = 3; int64 revision = 4;
@@ -135,6 +138,16 @@ export function storedEvent(kv: Buffer, deletedAt?: number): Buffer {
 
 export const decodeLease = (bytes: Buffer): { id: string; ttl: string } =>
     decode(root.lookupType("StoredLease"), bytes);
+
+export const decodeUser = (bytes: Buffer): { name: string; roles: string[] } =>
+    decode(root.lookupType("StoredUser"), bytes);
+
+export const decodeRole = (bytes: Buffer): { name: string; permissions: Buffer[] } =>
+    decode(root.lookupType("StoredRole"), bytes);
+
+/** `type` is 0 for read, 1 for write and 2 for both. `rangeEnd` is empty for a single key. */
+export const decodePermission = (bytes: Buffer): { type: number; key: Buffer; rangeEnd: Buffer } =>
+    decode(root.lookupType("Permission"), bytes);
 
 /** The zero byte: as a key, the smallest possible one, and as a range end, no upper bound. */
 export const NUL = Buffer.from([0]);

@@ -21,7 +21,8 @@ export async function* fetchKeysBelow(etcd: Connection, prefix: Buffer, revision
 
 export const hasPrefix = (key: Buffer, prefix: Buffer): boolean => key.subarray(0, prefix.length).equals(prefix);
 
-function prefixRangeEnd(prefix: Buffer): Buffer {
+/** The first key after all keys with the prefix, or the zero byte if there is none. */
+export function prefixRangeEnd(prefix: Buffer): Buffer {
     const end = Buffer.from(prefix.toString("latin1").replace(/\xff*$/, ""), "latin1");
     return end.length === 0 ? NUL : end.fill(end.at(-1)! + 1, end.length - 1);
 }

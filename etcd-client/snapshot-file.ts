@@ -79,7 +79,7 @@ export class SnapshotFile {
     }
 
     /** A small bucket is inline: it has no page of its own, and its elements follow its header. */
-    private readBucket(name: string): Generator<Entry> {
+    readBucket(name: string): Generator<Entry> {
         const header = this.buckets.get(name);
         if (!header) {
             throw new Error(`the database is not etcd's: it has no bucket ${name}`);
