@@ -21,6 +21,7 @@ import { addRestore } from "./features/restore/command";
 import { addRotate } from "./features/rotate/command";
 import { addSnapshot } from "./features/snapshot/command";
 import { addStatus } from "./features/status/command";
+import { addUsage } from "./features/usage/command";
 import { packageVersion } from "./support/version";
 import { EXIT, EXIT_MEANINGS } from "./terminal/errors";
 
@@ -49,6 +50,7 @@ export function createProgram(): Command {
     addInit(program);
     addStatus(program);
     addDoctor(program);
+    addUsage(program);
     addReport(program);
     addEtcdctl(program);
     addConnect(program);

@@ -126,6 +126,8 @@ export const messageType = (method: Method, direction: "Request" | "Response"): 
 
 const EVENT = root.lookupType("Event");
 const STORED_PUT = root.lookupType("StoredPut");
+const KEY_VALUE = root.lookupType("KeyValue");
+export const decodeKeyValue = (bytes: Buffer): KeyValue => decode<KeyValue>(KEY_VALUE, bytes);
 export const decodeEvent = (bytes: Buffer): Event => decode<Event>(EVENT, bytes);
 
 /** Converts a KeyValue from a snapshot file to a watch event. A stored deletion lacks its revision, so pass `deletedAt`. */

@@ -4,7 +4,7 @@
  */
 import * as fs from "fs";
 
-import { decodeLease, storedEvent } from "./messages";
+import { decodeKeyValue, decodeLease, storedEvent } from "./messages";
 
 const MAGIC = 0xed0cdaed;
 const FORMAT = 2;
@@ -13,7 +13,7 @@ const HEADER = 16;
 const BRANCH = 1;
 const LEAF = 2;
 /** The offsets in a meta page. */
-const META = { magic: 16, format: 20, pageSize: 24, root: 32, transaction: 64, checksum: 72, end: 80 };
+const META = { magic: 16, format: 20, pageSize: 24, root: 32, pageCount: 56, transaction: 64, checksum: 72, end: 80 };
 /** A key in the bucket `key` is the revision, "_" and the sub-revision. A deletion has a further byte, "t". */
 const REVISION_BYTES = 17;
 
@@ -24,10 +24,28 @@ export interface Change {
     events: Buffer[];
 }
 
+/** One put or deletion of a key. */
+export interface StoredRevision {
+    key: Buffer;
+    lease: string;
+    isDelete: boolean;
+    /** The key, the value, and the 50 bytes or so that etcd and bbolt add. */
+    bytes: number;
+}
+
+export interface BucketSize {
+    entries: number;
+    /** The size of its pages, which are not all full. */
+    bytes: number;
+}
+
 export class SnapshotFile {
+    /** The size that counts towards the quota. A member's file may be longer. */
+    readonly size: number;
     private readonly descriptor: number;
     private readonly pageSize: number;
     private readonly buckets: Map<string, Buffer>;
+    private readonly bucketSizes = new Map<string, BucketSize>();
 
     constructor(file: string) {
         this.descriptor = fs.openSync(file, "r");
@@ -38,6 +56,7 @@ export class SnapshotFile {
         }
         this.pageSize = first.readUInt32LE(META.pageSize);
         const meta = chooseMeta([first, this.readBytes(this.pageSize, META.end)]);
+        this.size = Number(meta.readBigUInt64LE(META.pageCount)) * this.pageSize;
         const root = this.entries(this.readPage(meta.readBigUInt64LE(META.root)));
         this.buckets = new Map(Array.from(root, ([name, value]) => [name.toString(), value]));
     }
@@ -54,8 +73,22 @@ export class SnapshotFile {
 
     /** The granted TTL of each lease. */
     get leases(): Map<string, number> {
-        const all = Array.from(this.readBucket("lease"), ([, value]) => decodeLease(value));
-        return new Map(all.map(({ id, ttl }) => [id, Number(ttl)]));
+        return new Map(Array.from(this.readLeases(), ({ id, ttl }) => [id, Number(ttl)]));
+    }
+
+    *readLeases(): Generator<{ id: string; ttl: string }> {
+        for (const [, value] of this.readBucket("lease")) {
+            yield decodeLease(value);
+        }
+    }
+
+    /** Yields the current revision of each key and all history, oldest first. */
+    *revisions(): Generator<StoredRevision> {
+        for (const [revision, value] of this.readBucket("key")) {
+            const { key, lease } = decodeKeyValue(value);
+            const bytes = HEADER + revision.length + value.length;
+            yield { key, lease, isDelete: revision.length > REVISION_BYTES, bytes };
+        }
     }
 
     /** Yields the events byte for byte as a watch would send them. With `part`, only events that contain those bytes. */
@@ -78,14 +111,43 @@ export class SnapshotFile {
         }
     }
 
-    /** A small bucket is inline: it has no page of its own, and its elements follow its header. */
     readBucket(name: string): Generator<Entry> {
+        return this.entries(this.readRootPage(name));
+    }
+
+    /** The size of all buckets' pages. The other pages are free, except for a few of bbolt's own. */
+    usedBytes(): number {
+        return [...this.buckets.keys()].reduce((sum, name) => sum + this.measureBucket(name).bytes, 0);
+    }
+
+    measureBucket(name: string): BucketSize {
+        const size = this.bucketSizes.get(name) ?? this.measure(this.readRootPage(name));
+        this.bucketSizes.set(name, size);
+        return size;
+    }
+
+    /** A small bucket is inline: it has no page of its own, and its elements follow its header. */
+    private readRootPage(name: string): Buffer {
         const header = this.buckets.get(name);
         if (!header) {
             throw new Error(`the database is not etcd's: it has no bucket ${name}`);
         }
         const root = header.readBigUInt64LE(0);
-        return this.entries(root === 0n ? header.subarray(HEADER) : this.readPage(root));
+        return root === 0n ? header.subarray(HEADER) : this.readPage(root);
+    }
+
+    private measure(page: Buffer): BucketSize {
+        const elements = page.readUInt16LE(10);
+        if (page.readUInt16LE(8) & LEAF) {
+            return { entries: elements, bytes: page.length };
+        }
+        const size = { entries: 0, bytes: page.length };
+        for (let at = HEADER; at <= elements * HEADER; at += HEADER) {
+            const child = this.measure(this.readPage(page.readBigUInt64LE(at + 8)));
+            size.entries += child.entries;
+            size.bytes += child.bytes;
+        }
+        return size;
     }
 
     private *entries(page: Buffer): Generator<Entry> {

@@ -10,6 +10,7 @@ import { callArguments, type Cluster } from "../cluster/cluster";
 import { extractError, waitForExit, succeeding } from "../cluster/kubectl";
 import type { Member } from "../cluster/view";
 import { removingAfterwards } from "../support/local-file";
+import { createPrivateFile } from "../support/private-file";
 import { Refusal } from "../terminal/errors";
 import { log, formatSize } from "../terminal/output";
 
@@ -62,6 +63,25 @@ export function downloadSnapshot(etcd: Connection, file: string): Promise<Snapsh
         fs.renameSync(part, file);
         return snapshot;
     });
+}
+
+/** Returns the path of a checked snapshot, in a temporary file that is gone when the command ends. */
+export async function fetchSnapshot(etcd: Connection): Promise<string> {
+    const size = formatSize(Number((await etcd.call("Maintenance/Status")).dbSize));
+    log(`- reading a snapshot of ${size}`);
+    const file = createPrivateFile("");
+    const output = fs.createWriteStream(file);
+    const progress = setInterval(() => log(`  ${formatSize(output.bytesWritten)} of ${size}`), PROGRESS_MS);
+    try {
+        await receiveSnapshot(etcd, output);
+    } catch (error) {
+        const { code, message } = error as NodeJS.ErrnoException;
+        throw code === "ENOSPC" ? new Error(`${message}. Set TMPDIR to a directory with more free space.`) : error;
+    } finally {
+        clearInterval(progress);
+    }
+    await checkSnapshot(file, "the member's snapshot");
+    return file;
 }
 
 export async function awaitTransfer(child: ChildProcess, progress: () => string): Promise<void> {

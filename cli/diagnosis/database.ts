@@ -105,8 +105,12 @@ function shrinkBelow(view: View, share: number): Advice {
         const advice = "A volume cannot hold the second copy of the data that a defragmentation needs.";
         return { data: SAFE, advice, next: raiseStorageSize(view), manual: MANUAL };
     }
-    return { data: SAFE, next: view.cluster.command("reclaim"), manual: MANUAL };
+    const advice = `The next command discards the history, and with it the evidence of keys that are rewritten too often.\n${pointToUsage(view)}`;
+    return { data: SAFE, advice, next: view.cluster.command("reclaim"), manual: MANUAL };
 }
+
+export const pointToUsage = ({ cluster }: View): string =>
+    `First see which keys fill the database, and who writes them: ${cluster.command("usage")}`;
 
 export function tooManyKeys(view: View): Advice {
     const { cluster, members } = view;
@@ -117,14 +121,14 @@ export function tooManyKeys(view: View): Advice {
     if (!down) {
         return {
             data: SAFE,
-            advice: `The last reclaim freed too little. This doubles the quota.\nTo delete keys instead: ${deletion}\nIf keys were deleted since: ${cluster.command("reclaim")}`,
+            advice: `The last reclaim freed too little. This doubles the quota.\n${pointToUsage(view)}\nTo delete keys instead: ${deletion}\nIf keys were deleted since: ${cluster.command("reclaim")}`,
             next: raiseQuota(view),
             manual: MANUAL,
         };
     }
     return {
         data: "The data is safe now. The keys that you delete remain only in the snapshot file.",
-        advice: `The last reclaim freed too little, and a larger quota cannot roll out while ${down.name} is down. Delete keys that you do not need.\nTo keep them all, first bring that member back, or run: ${cluster.command(`member replace ${down.ordinal}`)}`,
+        advice: `The last reclaim freed too little, and a larger quota cannot roll out while ${down.name} is down. Delete keys that you do not need.\n${pointToUsage(view)}\nTo keep them all, first bring that member back, or run: ${cluster.command(`member replace ${down.ordinal}`)}`,
         next: deletion,
         manual: MANUAL,
     };

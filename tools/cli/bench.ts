@@ -7,7 +7,7 @@ import { benchmark, clusterBenchmark } from "../test-runner/tiers";
 import { resolveTools } from "../toolchain";
 import { clientPrograms } from "../toolchain/client-programs";
 
-const IN_SANDBOX = ["backup", "archive", "replay", "defragment", "logins"];
+const IN_SANDBOX = ["backup", "archive", "replay", "defragment", "logins", "usage"];
 const ON_CLUSTER = ["sizing", "performance", "restore", "dns", "commands"];
 
 export async function bench(name: string, options: { size?: string; grep?: string }): Promise<number> {

@@ -10,6 +10,7 @@ import {
 import { isRollbackAlarm } from "../../cluster/membership";
 import { refusal, refuseIfBusy } from "../../cluster/refusals";
 import { hasAlarm, leaderLast, memberReason, type View } from "../../cluster/view";
+import { pointToUsage } from "../../diagnosis/database";
 import type { Plan } from "../../terminal/plan";
 
 export function planReclaim(view: View): Plan {
@@ -20,6 +21,7 @@ export function planReclaim(view: View): Plan {
     const pauses = members.some((member) => !quorumSurvives(view, member));
     const text = [
         `This discards the history before revision ${revision}. Current keys and values stay.`,
+        pointToUsage(view),
         "Watchers and readers of older revisions must read again. Each member then pauses while it is defragmented.",
         pauses && "The cluster has no member to spare, so reads may stop during each pause too.",
         missing.length > 0 &&

@@ -16,7 +16,7 @@ import { OWN_VERSION } from "../unit/cli-view";
 import type { Pod } from "./archiver";
 import type { Members } from "./members";
 
-const COMMAND = path.join(process.env.PROGRAM_UNDER_TEST ?? CHECKOUT, "cli/bin/etcd-cluster");
+export const COMMAND = path.join(process.env.PROGRAM_UNDER_TEST ?? CHECKOUT, "cli/bin/etcd-cluster");
 
 const runningPod = (name: string, container: string) => ({
     kind: "Pod",

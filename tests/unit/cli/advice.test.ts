@@ -147,8 +147,19 @@ describe("the advice for any two faults", () => {
             "restore",
             "save",
             "status",
+            "usage",
         ]);
     });
+});
+
+describe("the advice that discards history or deletes keys", () => {
+    for (const faults of [["full"], ["nearlyFull"], ["liveKeys"], ["unknown, not Ready", "liveKeys"]]) {
+        it(`points to usage first: ${faults.join(", ")}`, () => {
+            const reading = withFaults(3, faults);
+            assert.match(first(reading).advice ?? "", /^First see .*: etcd-cluster usage --context/m);
+            assert.match(planReclaim(reading).text.join("\n"), /^First see .*: etcd-cluster usage --context/m);
+        });
+    }
 });
 
 describe("a full database beside a missing member", () => {
