@@ -28,13 +28,17 @@ export const findObstacle = (pod: V1Pod): string | undefined =>
             pod.status?.conditions?.find(({ type, message }) => type === "PodScheduled" && message),
     );
 
+const KILLED = 137;
+
 /** The pod's own message if it was evicted, or else that of a failed container, by preference the one named `reporter`. */
 export function findPodFailure(pod: V1Pod, reporter?: string): string | undefined {
     const all = containerStatuses(pod).filter(({ state }) => state?.terminated?.exitCode);
     const failed = all.find(({ name }) => name === reporter) ?? all[0];
     const { message, reason, exitCode } = failed?.state?.terminated ?? {};
     const exit = failed && `container ${failed.name} exited with code ${exitCode} (${reason})`;
-    return (pod.status?.message || message?.trim() || exit)?.split("\n").map(printable).join("\n");
+    // A container that was killed has left only the end of its log.
+    const said = exitCode === KILLED ? undefined : message?.trim();
+    return (pod.status?.message || said || exit)?.split("\n").map(printable).join("\n");
 }
 
 export const oldestFirst = (events: CoreV1Event[]): CoreV1Event[] =>

@@ -27,6 +27,7 @@ function runPlace(code: string, facts: Record<string, string> = STARTED) {
         }
         recovered() { echo 'recovered "${REQUEST}"' >"$STATE_DIR/cluster-state"; }
         etcd_serving() { :; }
+        etcd_read_metrics() { return 1; }
         event_emit() { :; }
         pods_read() { REVISION=new; echo '1 u new False yes' >"$STATE_DIR/pods"; }
         cause_refresh() { :; }

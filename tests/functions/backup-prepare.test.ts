@@ -118,6 +118,12 @@ describe("preparing a source for a restore", () => {
         assert.deepEqual(prepare("place() { facts_set ended yes; }").result, ended());
     });
 
+    it("ends when place.sh was killed, so that the pod fails, but not while its heartbeat goes on", () => {
+        const beats = `n=0; sleep() { n=$((n + 1)); if [ $n -le 8 ]; then echo $n >"$WORK_DIR/heartbeat"; fi; echo sleep; }`;
+        const { result, fact } = prepare(`SILENT_CALLS=3; ${beats}`, {});
+        assert.deepEqual([result.status, result.out.length, fact("ended")], [0, 11, "yes"]);
+    });
+
     it("only checks the logins if an earlier pod has delivered the data", () => {
         const { result, fact } = prepare("", { restored: "url" });
         assert.deepEqual([result, fact("prepared")], [succeeded(), undefined]);

@@ -155,7 +155,7 @@ describe("copying a backup to a member", () => {
             facts_set begun-prepare yes
             facts_set doing 'downloading it'
             clock_elapsed() { [ "$2" = 1800 ]; }
-            await_containers prepared 'starting the download'`);
+            await_containers prepared 'reading the source'`);
         assert.equal(status, 1);
         assert.match(
             out.at(-1)!,
@@ -168,8 +168,8 @@ describe("copying a backup to a member", () => {
             facts_set begun yes
             facts_set begun-prepare yes
             sleep() { facts_set prepared yes; }
-            await_containers prepared 'starting the download'`);
-        assert.match(said, /waiting: starting the download/);
+            await_containers prepared 'reading the source'`);
+        assert.match(said, /waiting: reading the source/);
     });
 
     it("fails with the reason when the backup cannot be downloaded", () => {
@@ -178,7 +178,7 @@ describe("copying a backup to a member", () => {
             facts_set begun yes
             facts_set begun-prepare yes
             facts_set failed 'choice: there is no verified backup of set (store:bucket)'
-            await_containers prepared 'starting the download'`);
+            await_containers prepared 'reading the source'`);
         assert.equal(status, 1);
         assert.match(
             out.at(-1)!,

@@ -8,7 +8,7 @@ import { registerCluster } from "../../support/unit/component";
 async function bcryptCost(args: EtcdClusterArgs): Promise<string | undefined> {
     const [, registered] = await registerCluster({ recoverSnapshot: "snapshot.db", ...args });
     const job = registered.find(({ name, type }) => name === "etcd-restore" && type.endsWith(":Job"))!;
-    const { containers } = (job.inputs.spec as V1JobSpec).template.spec!;
+    const { containers } = (job.inputs.spec as unknown as V1JobSpec).template.spec!;
     const { env } = containers.find(({ name }) => name === "prepare-backup")!;
     return env!.find(({ name }) => name === "ETCD_BCRYPT_COST")?.value;
 }

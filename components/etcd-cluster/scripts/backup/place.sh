@@ -62,6 +62,7 @@ ROLLBACK_BEGUN='The rollback has begun. The members that have not restored still
 main() {
     trap on_exit EXIT
     step_begin
+    facts_start_heartbeat
     : >"$STATE_DIR/pods"
     # shellcheck disable=SC2034 # read by job/pods.sh and job/cause.sh
     STS_REPLICAS=0 REVISION=''
@@ -91,7 +92,7 @@ deliver() {
     if [ -n "$(facts_get serving)" ]; then check_updates; fi
     measure_room
     get_file
-    await_containers prepared 'starting the download'
+    await_containers prepared 'reading the source'
     check_room "$(target_needed_kb)"
     approval_await || give_up unconfirmed "$WHY"
     place

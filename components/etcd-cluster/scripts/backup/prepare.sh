@@ -65,6 +65,12 @@ main() {
 await_fact() {
     until [ -n "$(facts_get "$1")${2:+$(facts_get "$2")}" ]; do
         if [ -n "$(facts_get ended)" ]; then exit 0; fi
+        if facts_heartbeat_has_stopped; then
+            # A place.sh that was only slow finds the failure, and the archiver's program ends with the second fact.
+            facts_set failed 'client: the container place has stopped answering'
+            facts_set ended yes
+            exit 0
+        fi
         sleep 0.3
     done
 }
