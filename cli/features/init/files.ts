@@ -1,5 +1,8 @@
 /** The files of a new project. They hold no default of a setting, so an upgrade leaves nothing stale. */
-import { readManifest } from "../../support/version";
+import * as fs from "fs";
+import * as path from "path";
+
+import { packageDirectory, readManifest } from "../../support/version";
 
 const PROGRAM = `// One etcd cluster, configured by \`pulumi config\`. To add to it, see node_modules/etcd-cluster/docs/project.md.
 import { etcdStack } from "etcd-cluster";
@@ -46,6 +49,8 @@ const IGNORED = `node_modules/
 *report.json
 `;
 
+const PRODUCTION = "Pulumi.production.yaml";
+
 const TOOLS = ["@types/node", "ts-node", "typescript"];
 
 const json = (value: object): string => `${JSON.stringify(value, undefined, 2)}\n`;
@@ -58,6 +63,7 @@ export function projectFiles(name: string, source: string): Record<string, strin
     const dependencies = Object.fromEntries([...pinned, ["etcd-cluster", source] as const].sort());
     return {
         "Pulumi.yaml": projectFile(name),
+        [PRODUCTION]: fs.readFileSync(path.join(packageDirectory(), PRODUCTION), "utf8"),
         "index.ts": PROGRAM,
         "package.json": json({ private: true, main: "index.ts", dependencies }),
         "tsconfig.json": json({ compilerOptions: COMPILER_OPTIONS }),

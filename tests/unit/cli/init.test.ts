@@ -34,6 +34,16 @@ describe("etcd-cluster init", () => {
         assert.equal(dependencies["etcd-cluster"], "git+ssh://git@example.org/team/etcd.git#v1");
     });
 
+    it("writes the config of a production stack, whose keys fit a project of any name", () => {
+        init("shop");
+        const keys = Object.keys(parse(read("shop/Pulumi.production.yaml")).config);
+        assert.ok(keys.includes("backup") && keys.includes("clients"));
+        assert.deepEqual(
+            keys.filter((key) => key.includes(":")),
+            [],
+        );
+    });
+
     it("finishes an interrupted run, and writes nothing beside a file of the user's", () => {
         init(".");
         fs.rmSync(path.join(parent, "package.json"));

@@ -173,16 +173,22 @@ describe("the policy pack", () => {
         }
     });
 
-    it("accepts Pulumi.production.yaml except for its missing backup store, with only the affinity warning", async () => {
+    it("accepts Pulumi.production.yaml once it names a bucket, with only the affinity warning", async () => {
         const text = fs.readFileSync(path.join(__dirname, "../../../Pulumi.production.yaml"), "utf8");
-        const { config: values } = parse(text) as { config: Record<string, unknown> };
         const asText = (value: unknown) => (typeof value === "object" ? JSON.stringify(value) : String(value));
         const registered = mockEngine({}, false, "production");
-        pulumi.runtime.setAllConfig(
-            Object.fromEntries(Object.entries(values).map(([key, value]) => [key, asText(value)])),
-        );
-        const args = clusterArgs(new pulumi.Config("etcd"));
-        pulumi.runtime.setAllConfig({});
+        const argsIn = (file: string) => {
+            const values = Object.entries((parse(file) as { config: Record<string, unknown> }).config);
+            pulumi.runtime.setAllConfig(
+                Object.fromEntries(values.map(([key, value]) => [`etcd:${key}`, asText(value)])),
+            );
+            const args = clusterArgs(new pulumi.Config("etcd"));
+            pulumi.runtime.setAllConfig({});
+            return args;
+        };
+        assert.throws(() => new EtcdCluster("unedited", argsIn(text)), /backup\.s3\.bucket/);
+        const args = argsIn(text.replace('bucket: ""', "bucket: my-bucket"));
+        assert.deepEqual(Object.keys(args.clients!), ["app"]);
         assert.ok(Object.keys(args).length >= 8);
         const [warning, ...more] = warningsOf(args);
         assert.match(warning!, /^affinity is hard: 3 members need 3 nodes/);
@@ -190,9 +196,7 @@ describe("the policy pack", () => {
         new EtcdCluster("etcd", args);
         await settled();
         const resources = registered.map(({ type, inputs }) => ({ type, props: inputs }));
-        assert.deepEqual(violations(resources), [
-            "backups-in-production: no CronJob backs up infra-etcd-cluster; set backup",
-        ]);
+        assert.deepEqual(violations(resources), []);
     });
 
     it("advises backups of each production cluster", () => {
