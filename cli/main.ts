@@ -2,8 +2,8 @@
 import { CommanderError } from "commander";
 
 import { createProgram } from "./program";
-import { EXIT, chooseExitCode } from "./terminal/errors";
-import { log } from "./terminal/output";
+import { EXIT, Refusal, UsageError, chooseExitCode } from "./terminal/errors";
+import { log, printJsonError, type OutputOptions } from "./terminal/output";
 
 process.stdout.on("error", ({ code, message }: NodeJS.ErrnoException) => {
     // A reader such as `head` may close the pipe early.
@@ -16,11 +16,23 @@ process.stdout.on("error", ({ code, message }: NodeJS.ErrnoException) => {
 
 const program = createProgram();
 program.parseAsync().catch((error: Error) => {
-    if (error instanceof CommanderError) {
-        // The parser has printed the help or the error.
-        process.exitCode = error.exitCode === 0 ? EXIT.ok : EXIT.usage;
-        return;
+    // The parser has printed the help or its error.
+    if (!(error instanceof CommanderError)) {
+        log(process.env.DEBUG ? (error.stack ?? String(error)) : `error: ${error.message}`);
+        fail(error);
+    } else if (error.exitCode !== 0) {
+        const isIncomplete = error.code === "commander.help";
+        fail(new UsageError(isIncomplete ? "a subcommand is missing" : error.message.replace(/^error: /, "")));
     }
-    log(process.env.DEBUG ? (error.stack ?? String(error)) : `error: ${error.message}`);
-    process.exitCode = chooseExitCode(error, program.args[0]);
 });
+
+function fail(error: Error): void {
+    const code = chooseExitCode(error, program.args[0]);
+    process.exitCode = code;
+    if (program.opts<OutputOptions>().output === "json") {
+        const kind = Object.entries(EXIT).find(([, each]) => each === code)![0];
+        const details =
+            error instanceof Refusal ? { message: error.why, next: error.next } : { message: error.message };
+        printJsonError({ kind, ...details });
+    }
+}

@@ -8,6 +8,8 @@ import { log } from "../terminal/output";
 import type { Cluster } from "./cluster";
 import { waitForExit } from "./kubectl";
 
+const ERROR_LENGTH = 2000;
+
 export class Forward {
     private readonly stopping = new AbortController();
     readonly stopped = once(this.stopping.signal, "abort");
@@ -22,7 +24,10 @@ export class Forward {
     /** Returns the local port once kubectl listens on it. kubectl exits when a connection to its pod fails. */
     start(pod: string, port?: number): Promise<number> {
         const args = ["port-forward", "--address=127.0.0.1", `pod/${pod}`, `${port ?? ""}:${this.podPort}`];
-        const kubectl = this.cluster.kubectl.start(args, ["ignore", "pipe", "inherit"]);
+        const kubectl = this.cluster.kubectl.start(args, ["ignore", "pipe", "pipe"]);
+        // Once it listens, kubectl reports every client that closes its connection abruptly. Only a failed start is an error.
+        let lastError = "";
+        kubectl.stderr!.on("data", (data: Buffer) => (lastError = (lastError + String(data)).slice(-ERROR_LENGTH)));
         this.kubectl = kubectl;
         interruptIfOrphaned(kubectl);
         return new Promise((resolve, reject) => {
@@ -38,7 +43,7 @@ export class Forward {
                 if (listening) {
                     await this.reconnect(listening);
                 } else {
-                    reject(new Error("kubectl could not forward the port"));
+                    reject(new Error(`kubectl could not forward the port: ${lastError.trim()}`));
                 }
             }, reject);
         });

@@ -15,21 +15,44 @@ export function log(line: string): void {
     process.stderr.write(`${line.replace(UNSAFE, "?")}\n`);
 }
 
+/** What standard output holds so far. With `-o json`, it must end as one document, whatever fails. */
+let printed: "nothing" | "open array" | "result" = "nothing";
+
 export function print({ output }: OutputOptions, value: unknown, text: string): void {
     process.stdout.write(`${output === "json" ? JSON.stringify(value, undefined, 2) : text.trimEnd()}\n`);
+    printed = "result";
 }
 
 /** Prints each item as it arrives, because all of them together may not fit in memory. */
 export async function printJsonArray(items: AsyncIterable<unknown>): Promise<void> {
-    let separator = "[";
     for await (const item of items) {
-        const lines = `${separator}\n${JSON.stringify(item, undefined, 2)}`;
-        if (!process.stdout.write(lines.replaceAll("\n", "\n  "))) {
+        if (!printItem(item)) {
             await once(process.stdout, "drain");
         }
-        separator = ",";
     }
-    process.stdout.write(separator === "[" ? "[]\n" : "\n]\n");
+    endArray();
+}
+
+/** Returns false if standard output needs to drain. */
+function printItem(item: unknown): boolean {
+    const lines = `${printed === "open array" ? "," : "["}\n${JSON.stringify(item, undefined, 2)}`;
+    printed = "open array";
+    return process.stdout.write(lines.replaceAll("\n", "\n  "));
+}
+
+function endArray(): void {
+    process.stdout.write(printed === "open array" ? "\n]\n" : "[]\n");
+    printed = "result";
+}
+
+/** Prints the error as the document, or as the last item of an array that it has interrupted. A complete result stays alone. */
+export function printJsonError(error: { kind: string; message: string; next?: string }): void {
+    if (printed === "nothing") {
+        print({ output: "json" }, { error }, "");
+    } else if (printed === "open array") {
+        printItem({ error });
+        endArray();
+    }
 }
 
 /** Returns a function that logs each line only the first time. */
@@ -51,6 +74,15 @@ export function table(rows: string[][]): string {
     const lines = rows.map((row) => row.map((cell, column) => cell.padEnd(widths[column]!)).join("  "));
     return lines.map((line) => `${line.trimEnd()}\n`).join("");
 }
+
+export interface Place {
+    name: string;
+    namespace: string;
+    context?: string;
+}
+
+export const describePlace = ({ name, namespace, context }: Place): string =>
+    `${name} in namespace ${namespace}${context ? ` of context ${printable(context)}` : ""}`;
 
 /** Kilobytes are rounded up, so that a small file does not look empty. */
 export const formatSize = (bytes: number): string =>

@@ -6,7 +6,7 @@ import { createInterface } from "readline/promises";
 import { isDeepStrictEqual } from "util";
 
 import { EXIT, Refusal } from "./errors";
-import { print, log, type OutputOptions } from "./output";
+import { describePlace, print, log, type OutputOptions, type Place } from "./output";
 
 export interface SafetyOptions extends OutputOptions {
     yes?: boolean;
@@ -58,13 +58,13 @@ export interface Result {
 
 /** Shows the plan, asks for the cluster's name, applies the plan, and prints the result. Returns the exit code. */
 export async function carryOut(
-    { context, namespace, name }: { context?: string; namespace: string; name: string },
+    { context, namespace, name }: Place,
     options: SafetyOptions,
     plan: Plan,
     apply: () => Promise<Result>,
     dryRun: object = {},
 ): Promise<number> {
-    const place = `${name} in namespace ${namespace}${context ? ` of context ${context}` : ""}`;
+    const place = describePlace({ name, namespace, context });
     const shown = { context, namespace, cluster: name, text: plan.text, steps: plan.steps, risks: plan.risks };
     log([`The plan for ${place}:`, ...plan.text].join("\n"));
     if (options.dryRun) {

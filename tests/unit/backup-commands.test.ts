@@ -51,6 +51,17 @@ describe("etcd-cluster backup now", () => {
         assert.equal(describeBackupProgress([done]).at(-1), "publish: 1 s; proven: store:a/b.db.gz.enc");
     });
 
+    it("returns the name of the backup that its own Job has verified", async () => {
+        const pods = [pod(ended("publish", 1, 0, "proven: store:a/db/c1/20270101T000000Z-7-u.db.gz\n"))];
+        const job = { status: { conditions: [{ type: "Complete", status: "True" }] } };
+        const cluster = clusterWith(async (args) => ({
+            status: 0,
+            stdout: JSON.stringify(args.includes("job") ? job : { items: args.includes("pods") ? pods : [] }),
+            stderr: "",
+        }));
+        assert.equal((await runBackup(cluster)).backup, "20270101T000000Z-7-u.db.gz");
+    });
+
     it("tells a CronJob that does not exist yet from backups that are not enabled", async () => {
         const run = (existing: string) =>
             runBackup(
@@ -100,17 +111,31 @@ describe("etcd-cluster status", () => {
         assert.match(statusWith("store:b"), /that backup is in a previous store/);
     });
 
+    it("names the cluster, its namespace and its context", () => {
+        const reading = view([member(0)]);
+        const status = buildStatus(reading);
+        assert.deepEqual([status.cluster, status.namespace], ["db", "infra"]);
+        assert.match(describeStatus(status, reading.cluster), /^cluster: db in namespace infra/m);
+    });
+
     it("explains why enabled backups have no next run", () => {
         const last = (more: object) =>
             describeStatus(
-                { members: [], alarms: [], pods: { wanted: 3, ready: 3, outdated: 0 }, ...more },
+                {
+                    cluster: "db",
+                    namespace: "infra",
+                    members: [],
+                    alarms: [],
+                    pods: { wanted: 3, ready: 3, outdated: 0 },
+                    ...more,
+                },
                 clusterWith(),
                 0,
             )
                 .split("\n")
                 .at(-1)!;
         assert.match(last({ backups: {} }), /^next backup: not scheduled: .* Run pulumi up to see why$/);
-        assert.match(last({ backups: {}, nextBackup: new Date(60_000) }), /^next backup: in 60 s/);
+        assert.match(last({ backups: {}, nextBackup: new Date(60_000) }), /^next backup: in 60 s$/);
         assert.match(last({}), /^backups: not enabled/);
     });
 

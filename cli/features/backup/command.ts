@@ -25,14 +25,15 @@ export function addBackup(program: Command): void {
 
 async function backUpNow(cluster: Cluster, options: OutputOptions): Promise<number> {
     await readObjects(cluster);
-    const { job, failure } = await runBackup(cluster);
-    log(
-        failure
-            ? `- failed: ${failure}. The etcd cluster was not changed. See docs/backups.md, 'When a backup fails'.`
-            : "- done",
-    );
+    const { job, failure, backup } = await runBackup(cluster);
+    const result = { job, verified: !failure, backup };
+    if (failure) {
+        log(`- failed: ${failure}. The etcd cluster was not changed. See docs/backups.md, 'When a backup fails'.`);
+    } else {
+        log("- done");
+    }
     if (options.output === "json") {
-        print(options, { job, verified: !failure }, "");
+        print(options, { ...result, error: failure && { kind: "failed", message: failure } }, "");
     }
     return failure ? EXIT.failed : EXIT.ok;
 }

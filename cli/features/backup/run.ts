@@ -19,7 +19,14 @@ const STEPS: Record<string, string> = {
 /** How long the command follows the Job. The Job itself may wait for a node until the next scheduled run. */
 const TIMEOUT_MS = 3_600_000;
 
-export async function runBackup(cluster: Cluster): Promise<{ job: string; failure?: string }> {
+interface Outcome {
+    job: string;
+    /** The name that `restore backup:NAME` takes. */
+    backup?: string;
+    failure?: string;
+}
+
+export async function runBackup(cluster: Cluster): Promise<Outcome> {
     const cronJob = cluster.names.backup;
     const job = `${cronJob}-${Date.now().toString(36)}`;
     const created = await cluster.kubectl.run(["create", "job", job, `--from=cronjob/${cronJob}`]);
@@ -36,12 +43,13 @@ export async function runBackup(cluster: Cluster): Promise<{ job: string; failur
         throw new Error(`${hint}. ${created.stderr.trim()}`);
     }
     log(`- Job ${job} is taking a backup. Ctrl-C does not stop the Job.`);
-    return { job, failure: await follow(cluster, job) };
+    return { job, ...(await follow(cluster, job)) };
 }
 
-/** Shows the Job's progress until it finishes. Returns why it failed, if it did. */
-async function follow(cluster: Cluster, name: string): Promise<string | undefined> {
+/** Shows the Job's progress until it finishes. */
+async function follow(cluster: Cluster, name: string): Promise<Omit<Outcome, "job">> {
     const report = logOnce();
+    let backup: string | undefined;
     const end = await poll({ limitMs: TIMEOUT_MS }, async () => {
         // Read the Job first: once it has finished, the status of its pods is final. The API server may be briefly unavailable.
         const job = await cluster.get<V1Job>("job", name).catch((): V1Job => ({}));
@@ -50,12 +58,19 @@ async function follow(cluster: Cluster, name: string): Promise<string | undefine
         }
         const { pods = [], obstacle } = await pollJob(cluster, name);
         [...describeBackupProgress(pods), ...(obstacle ? [`waiting: ${obstacle}`] : [])].forEach(report);
+        backup ??= findPublished(pods);
         return jobEndCondition(job);
     });
     if (!end) {
-        return `Job ${name} has not finished within an hour`;
+        return { failure: `Job ${name} has not finished within an hour` };
     }
-    return end.type === "Complete" ? undefined : (end.message ?? "the Job failed");
+    return end.type === "Complete" ? { backup } : { failure: end.message ?? "the Job failed" };
+}
+
+/** The last step ends with the backup's path. The results ConfigMap may name a later backup by now. */
+function findPublished(pods: V1Pod[]): string | undefined {
+    const messages = pods.flatMap(containerStatuses).map(({ state }) => state?.terminated?.message ?? "");
+    return messages.flatMap((message) => /^proven: .*\/(\S+)$/m.exec(message)?.[1] ?? []).at(-1);
 }
 
 /** One line per event, for pods in the order of their creation. A line never changes once it has appeared. */

@@ -50,34 +50,42 @@ async function history(cluster: Cluster, options: Options, key: string): Promise
     const isPrefix = options.prefix ?? false;
     const changes = new Changes(view, { key: Buffer.from(key), isPrefix }, options);
     if (options.output === "json") {
-        await printJsonArray(changes);
-    } else if ((await printTables(changes, isPrefix)) === 0) {
+        await printJsonArray(complete(changes));
+    } else if ((await printTables(complete(changes), isPrefix)) === 0) {
         const earlier = `. For the time before a restore, pass the earlier --cluster-id from: ${cluster.command("backup list")}`;
         const what = isPrefix ? "a key with this prefix" : "exactly this key";
         log(`- no change of ${what} was found${isContinuous(view) ? earlier : ""}`);
     }
+    return EXIT.ok;
+}
+
+/** Yields the changes that could be read, and then throws if some are missing. */
+async function* complete(changes: Changes): AsyncGenerator<KeyChange> {
+    yield* changes;
     if (changes.failure) {
         const cause = changes.failure instanceof Refusal ? changes.failure.reason : changes.failure.message;
         throw new Error(`the list is incomplete, because the continuous backups could not be read: ${cause}`);
     }
-    return EXIT.ok;
 }
 
 /** Returns the number of changes. */
-async function printTables(changes: Changes, withKeys: boolean): Promise<number> {
+async function printTables(changes: AsyncIterable<KeyChange>, withKeys: boolean): Promise<number> {
     const heading = ["TIME", "REVISION", "CHANGE", ...(withKeys ? ["KEY"] : []), "VALUE"];
     const rows: string[][] = [];
     const flush = () => print({}, undefined, table([heading, ...rows.splice(0)]));
     let count = 0;
-    for await (const change of changes) {
-        count++;
-        rows.push(formatRow(change, withKeys));
-        if (rows.length === TABLE_ROWS) {
+    try {
+        for await (const change of changes) {
+            count++;
+            rows.push(formatRow(change, withKeys));
+            if (rows.length === TABLE_ROWS) {
+                flush();
+            }
+        }
+    } finally {
+        if (rows.length > 0) {
             flush();
         }
-    }
-    if (rows.length > 0) {
-        flush();
     }
     return count;
 }

@@ -56,7 +56,7 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
             : `- saving ${formatSize(dbBytes)} from ${name}`,
     );
     return removingAfterwards(part, async () => {
-        await download(cluster, execArguments(name, ["-c", isCopy ? COPY : SAVE]), part);
+        await download(cluster, execArguments(name, ["-c", isCopy ? COPY : SAVE]), part, dbBytes);
         const saved = await checkSnapshot(part);
         refuseToReplace(file, options);
         fs.renameSync(part, file);
@@ -66,14 +66,17 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
 }
 
 /** kubectl ignores a failed write, as on a full disk, so this process writes the file. */
-async function download(cluster: Cluster, args: string[], file: string): Promise<void> {
+async function download(cluster: Cluster, args: string[], file: string, bytes: number): Promise<void> {
     const output = fs.createWriteStream(file, { fd: fs.openSync(file, "wx", 0o600), flush: true });
     const child = cluster.kubectl.start(args, ["ignore", "pipe", "pipe"]);
     const written = pipeline(child.stdout!, output).catch((error: Error) => {
         child.kill();
         throw new Error(`cannot write ${file}: ${error.message}`);
     });
-    await Promise.all([written, awaitTransfer(child, () => `${formatSize(output.bytesWritten)} received`)]);
+    await Promise.all([
+        written,
+        awaitTransfer(child, () => `${formatSize(output.bytesWritten)} of ${formatSize(bytes)}`),
+    ]);
 }
 
 /** Prefers a follower, to spare the leader. */

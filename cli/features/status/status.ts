@@ -28,10 +28,21 @@ import {
 } from "../../cluster/view";
 import { overdueFinding } from "../../diagnosis/backups";
 import { EXIT } from "../../terminal/errors";
-import { formatAge, formatSize, print, printable, table, type OutputOptions } from "../../terminal/output";
+import {
+    describePlace,
+    formatAge,
+    formatSize,
+    print,
+    printable,
+    table,
+    type OutputOptions,
+} from "../../terminal/output";
 
 /** The JSON output, so the field names are public. */
 export interface Status {
+    cluster: string;
+    namespace: string;
+    context?: string;
     members: Row[];
     quorum?: "serving" | "down" | "unknown";
     alarms: string[];
@@ -104,13 +115,16 @@ async function readStatus(cluster: Cluster): Promise<Status> {
 }
 
 export function buildStatus(view: View, now = new Date()): Status {
-    const { names } = view.cluster;
+    const { names, name, namespace, context } = view.cluster;
     const { otherVersion } = view;
     const ready = view.members.filter(({ isReady }) => isReady).length;
     const request = findPendingRequest(view);
     const expiry = findFirstExpiry(view, now);
     const problem = view.problem && `no member could show the member table: ${view.problem}`;
     return {
+        cluster: name,
+        namespace,
+        context,
         members: memberRows(view),
         quorum: byQuorum(view, { serving: "serving", down: "down", unknown: "unknown" } as const),
         alarms: describeAlarms(view, now),
@@ -192,8 +206,7 @@ function nextRun(job: V1CronJob | undefined, now: Date): Date | undefined {
 export function describe(status: Status, cluster: Cluster, now = Date.now()): string {
     const { members, alarms, problem, pods, rollout, quota, certificateEnds: expiry, backups } = status;
     const { archive, nextBackup, nextDefragmentation } = status;
-    const until = (date: Date) =>
-        `in ${formatAge((date.getTime() - now) / 1000)} (${date.toISOString().slice(0, 16)}Z)`;
+    const until = (date: Date) => `in ${formatAge((date.getTime() - now) / 1000)}`;
     const cells = members.map(({ name, id, role, version, dbSize, dbBytes, raftIndex, lag, health }) => {
         const used = dbBytes !== undefined && quota ? `${Math.round((100 * dbBytes) / quota)}%` : "-";
         return [name, id, role, version, dbSize, used, String(raftIndex ?? "-"), String(lag ?? "-"), health];
@@ -213,6 +226,7 @@ export function describe(status: Status, cluster: Cluster, now = Date.now()): st
     const lines = [
         table([["NAME", "ID", "ROLE", "VERSION", "DB-SIZE", "QUOTA", "RAFT-INDEX", "LAG", "HEALTH"], ...cells]),
         problemLines.length > 0 && `${problemLines.join("\n")}\nNext: ${cluster.command("doctor")}\n`,
+        `cluster: ${describePlace(cluster)}`,
         `pods: ${pods.ready} of ${pods.wanted} Ready${pods.outdated > 0 ? `, ${pods.outdated} on an older revision` : ""}`,
         rollout && `rollout: ${rollout}; see ${cluster.kubectlCommand(`logs job/${cluster.names.rollout} -c rollout`)}`,
         quota && `database quota: ${(quota / 1e6).toFixed(0)} MB`,
