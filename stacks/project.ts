@@ -55,10 +55,16 @@ export class Project {
         const declared = this.entryIn(this.content, fullKey);
         const isDeclaration = typeof declared === "object" && !Array.isArray(declared);
         const value = isDeclaration ? (declared as { default?: unknown } | null)?.default : declared;
-        if (value === undefined || this.entryIn(readFile(this.configFile(stack)), fullKey) !== undefined) {
+        if (value === undefined || !this.isInherited(stack, fullKey)) {
             return false;
         }
         return text === String(value) || (/^[[{]/.test(text ?? "") && isDeepStrictEqual(parseYaml(text!), value));
+    }
+
+    /** Whether Pulumi.yaml declares the key, and the stack's own file does not set it. */
+    isInherited(stack: string, fullKey: string): boolean {
+        const isDeclared = this.entryIn(this.content, fullKey) !== undefined;
+        return isDeclared && this.entryIn(readFile(this.configFile(stack)), fullKey) === undefined;
     }
 
     /** Pulumi.yaml and a stack's config file may both omit the project's own prefix from a key. */

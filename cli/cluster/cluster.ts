@@ -50,7 +50,7 @@ export class Cluster {
         kubectl: Kubectl,
         private readonly selection: Selection = {},
         private readonly connection: Connection = {},
-        private readonly route?: StackRoute,
+        readonly route?: StackRoute,
     ) {
         this.names = namesOf(name);
         this.kubectl = guarded(kubectl);

@@ -1,4 +1,6 @@
 /** Connects to the cluster that a Pulumi stack has created. */
+import { setTimeout as sleep } from "timers/promises";
+
 import type { V1ConfigMap } from "@kubernetes/client-node";
 
 import { isInline, REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
@@ -7,11 +9,14 @@ import type { Cluster, Selection, StackRoute } from "../cluster/cluster";
 import { findCluster } from "../cluster/select";
 import { createPrivateFile } from "../support/private-file";
 import { NoCluster, UsageError } from "../terminal/errors";
-import { log } from "../terminal/output";
+import { describePlace, log, quoted, table } from "../terminal/output";
 import { locateInState, type Location } from "./location";
 import { adaptCommands } from "./printed";
 import { chooseAccess } from "./provider";
 import { Stack } from "./stack";
+
+/** A Pulumi backend that does not answer must not hold up a recovery. */
+const STACK_LIMIT_MS = 20_000;
 
 /** Without any option, the selected stack of a project helps where the kubeconfig's context leads to no single cluster. */
 export async function selectCluster(selection: Selection, canLoseData: boolean): Promise<Cluster> {
@@ -19,16 +24,40 @@ export async function selectCluster(selection: Selection, canLoseData: boolean):
     if (stack !== undefined) {
         return selectThroughStack(selection);
     }
+    const mayUseStack = (kubeconfig ?? context ?? namespace ?? name) === undefined && Project.find() !== undefined;
+    let found: Cluster;
     try {
-        return await findCluster(selection, { canLoseData });
+        found = await findCluster(selection, { canLoseData });
     } catch (error) {
-        const mayUseStack = error instanceof UsageError && (kubeconfig ?? context ?? namespace ?? name) === undefined;
-        const cluster = mayUseStack && Project.find() && (await selectThroughStack(selection).catch(() => undefined));
+        const cluster = mayUseStack && error instanceof UsageError && (await findInSelectedStack());
         if (!cluster) {
             throw error;
         }
         log(`- using the selected stack's cluster, ${cluster.name} in namespace ${cluster.namespace}`);
         return cluster;
+    }
+    if (mayUseStack && canLoseData) {
+        await refuseIfStackDiffers(found);
+    }
+    return found;
+}
+
+const findInSelectedStack = (): Promise<Cluster | undefined> =>
+    Promise.race([selectThroughStack({}).catch(() => undefined), sleep(STACK_LIMIT_MS, undefined, { ref: false })]);
+
+/** In the project of a drill, the context may well lead to production. */
+async function refuseIfStackDiffers(found: Cluster): Promise<void> {
+    const readUid = async (cluster: Cluster) =>
+        (await cluster.get<V1ConfigMap>("configmap", cluster.names.clusterState))?.metadata?.uid;
+    const ofStack = await findInSelectedStack();
+    if (ofStack && (await readUid(ofStack)) !== (await readUid(found))) {
+        const choices = table([
+            [`  --stack ${quoted(ofStack.route!.selection.stack!)}`, `for ${describePlace(ofStack)}`],
+            [`  -n ${found.namespace}`, `for ${describePlace(found)}`],
+        ]);
+        throw new UsageError(
+            `the selected stack has another cluster than your context, and this command can lose data. Add one of:\n${choices.trimEnd()}`,
+        );
     }
 }
 

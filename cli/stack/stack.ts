@@ -8,6 +8,7 @@ import { Project } from "../../stacks/project";
 import type { ConfigLayout } from "../../stacks/records";
 import { collect, waitForExit, succeeding, type Outcome } from "../cluster/kubectl";
 import { interruptIfOrphaned } from "../support/orphans";
+import { log } from "../terminal/output";
 import { State, targetArguments } from "./state";
 
 /** A path such as clients.orders.generations, and its new value. Undefined removes it. */
@@ -78,13 +79,33 @@ export class Stack {
 
     /** Changes the config. It removes each path first, so that no old item of a list or map remains. */
     async change(changes: Change[]): Promise<void> {
+        for (const key of new Set(changes.flatMap(([where]) => /^[^.[]+(?=[.[])/.exec(where) ?? []))) {
+            await this.copyInherited(key);
+        }
         const values = changes.flatMap(([where, value]) => leaves(this.fullKey(where), value));
         if (changes.length > 0) {
             await this.read(["config", "rm-all", "--path", ...changes.map(([where]) => this.fullKey(where))]);
         }
         if (values.length > 0) {
-            await this.read(["config", "set-all", "--path", ...values.flatMap((value) => ["--plaintext", value])]);
+            await this.setAll(values);
         }
+    }
+
+    /** Pulumi does not merge a stack's map with that of Pulumi.yaml, so one changed entry would hide all the others. */
+    private async copyInherited(key: string): Promise<void> {
+        const text = this.project?.isInherited(this.name!, this.fullKey(key)) && (await this.readConfig())[key];
+        if (text) {
+            await this.setAll(leaves(this.fullKey(key), JSON.parse(text)));
+            if (this.otherConfigFile === undefined) {
+                log(
+                    `- copied ${key} from Pulumi.yaml into the config of ${this.name}. From now on, change it there too.`,
+                );
+            }
+        }
+    }
+
+    private async setAll(values: string[]): Promise<void> {
+        await this.read(["config", "set-all", "--path", ...values.flatMap((value) => ["--plaintext", value])]);
     }
 
     /** Sets a config key. The value goes through standard input, so it is in no process's arguments. */
