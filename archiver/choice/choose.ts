@@ -75,6 +75,8 @@ async function checkManifest(found: Candidate): Promise<void> {
 /** A name may be of any cluster. The own store comes first, because it has the safety backup that undoes a rollback. */
 async function findByName(name: string): Promise<Match> {
     const target = parseTarget(name);
+    // A restore raises the revision, so only the time shows what a mistyped name is close to.
+    const moment: Target = { field: "time", value: parsePointName(name)!.time };
     const nearest: Candidate[] = [];
     const flaws: string[] = [];
     for (const store of availableStores()) {
@@ -91,7 +93,7 @@ async function findByName(name: string): Promise<Match> {
             return { store, archive: { ...archive, backups: [...archive.backups, ...earlier] }, found: backup };
         }
         const ends = windowEnds(archive).filter(({ history }) => name.endsWith(history.id));
-        nearest.push(...(ends.length > 0 ? around(ends, target) : candidates(archive).slice(-1)));
+        nearest.push(...(ends.length > 0 ? around(ends, target) : around(candidates(archive), moment)));
         flaws.push(...(archive.flaws ?? []));
     }
     const offer = nearest.length > 0 ? `. The nearest is ${formatCandidates(nearest)}` : "";

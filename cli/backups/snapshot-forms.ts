@@ -30,7 +30,7 @@ const ZIP = "504b0304";
 /** A compressed file is refused as soon as it has given more than `maxBytes`. */
 export async function openSnapshot(file: string, maxBytes = Infinity): Promise<PlainSnapshot> {
     if (!fs.statSync(file, { throwIfNoEntry: false })?.isFile()) {
-        throw new UsageError(`${file} is not a file`);
+        throw new UsageError(`${file} is not a file. A source in the store starts with backup:, as in backup:latest.`);
     }
     const start = (await readBytes(file, 0, 4)).toString("hex");
     const isPacked = start.startsWith(GZIP) || start === ZIP;

@@ -1,12 +1,12 @@
 /** Lists what is wrong with a cluster. The doctor then checks the advice against the plans. */
 import type { CoreV1Event } from "@kubernetes/client-node";
 
-import { REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
+import { ordinalsOf, REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import { findBackupResults, lastBackupFailure, NOT_SCHEDULED } from "../backups/results";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, isHealthy, isUnseen } from "../cluster/evidence";
 import { findPodFailure, oldestFirst } from "../cluster/pods";
-import { desiredReplicas, findObject, hasAlarm, podsOfJob, rolloutState, type View } from "../cluster/view";
+import { desiredReplicas, findObject, findPvc, hasAlarm, podsOfJob, rolloutState, type View } from "../cluster/view";
 import { printable } from "../terminal/output";
 import { archiveFinding, overdueFinding } from "./backups";
 import { dueCertificate, expiredElsewhere, expiredOnMembers } from "./certificates";
@@ -94,15 +94,18 @@ export function risks(view: View, warnings: CoreV1Event[], now: Date): Finding[]
 
 function missingObjects(view: View): Found[] {
     const { cluster, statefulSet, state } = view;
+    const hasVolume = ordinalsOf().some((ordinal) => findPvc(view, ordinal));
     const recreate = {
-        data: SAFE,
+        data: hasVolume
+            ? SAFE
+            : `No member has a PVC, so only a backup or a retained volume can have the data. After the update, run: ${cluster.command("doctor")}`,
         next: REFRESHING_UPDATE,
         manual: "docs/troubleshooting.md, 'Interrupted or failed pulumi up'",
     };
     return [
         !statefulSet && {
             id: "statefulset-missing",
-            problem: `The StatefulSet ${cluster.name} does not exist, so nothing recreates a lost pod.`,
+            problem: `The StatefulSet ${cluster.name} does not exist in namespace ${cluster.namespace}, so nothing recreates a lost pod.`,
             ...recreate,
         },
         !state && {

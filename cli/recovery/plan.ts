@@ -16,6 +16,7 @@ import { findObject, memberAt, memberReason, type Member, type View } from "../c
 import { volumeDeletion } from "../cluster/wait";
 import { otherCluster } from "../diagnosis/kept-volumes";
 import { Refusal } from "../terminal/errors";
+import { describePlace } from "../terminal/output";
 import type { Plan, SafetyOptions, Step } from "../terminal/plan";
 
 export interface RecoveryOptions extends SafetyOptions {
@@ -46,7 +47,10 @@ export function hasQuorum(view: View): boolean {
 
 export function refuseMissingObjects(view: View): void {
     if (!view.statefulSet || !view.state || !findObject(view, "ConfigMap", view.cluster.names.recoveryRequest)) {
-        throw new Refusal("the StatefulSet or one of its ConfigMaps does not exist.", REFRESHING_UPDATE);
+        throw new Refusal(
+            `the StatefulSet or a ConfigMap of ${describePlace(view.cluster)} does not exist.`,
+            REFRESHING_UPDATE,
+        );
     }
 }
 

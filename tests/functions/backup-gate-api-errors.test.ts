@@ -90,7 +90,7 @@ describe("the backup gate with results of other runs", () => {
             poll 105 '7 Pod job-x u Failed "old"'
             poll 109 '8 Pod job-y u Failed "new"'
             poll 110 '8 Pod job-y u Failed "new"'`);
-        const none = "see kubectl describe pod --selector=job-name=job";
+        const none = "no problem is reported; see kubectl -n default describe pod --selector=job-name=job";
         assert.deepEqual([out, said], [[none, none, none, "new"], ""]);
     });
 });

@@ -56,6 +56,6 @@ function describeUsers({ users: { from, coming, leftOut } }: PreparedRestore): R
         "Other users":
             coming.length > 0 &&
             `${list(coming)}, ${from === "source" ? "with the passwords and roles in the source" : "as they are now"}`,
-        "Left out": leftOut.length > 0 && list(leftOut),
+        "Left out": leftOut.length > 0 && `${list(leftOut)}, which no client of this stack uses`,
     };
 }

@@ -87,6 +87,11 @@ describe("the choice of a source", () => {
             assert.equal(await revisionOf("backup:latest"), 1000);
         });
 
+        it("offers the backups around the time of a mistyped name, and not the newest one", async () => {
+            const mistyped = backup("a1", 1, 50).replace("T010000Z", "T005959Z");
+            assert.deepEqual(await offered(`backup:${mistyped}`, /no verified backup named/), [50]);
+        });
+
         it("takes the newest up to a time, and a revision only if a backup has it", async () => {
             assert.deepEqual(
                 [await revisionOf(`backup:${iso(4)}`), await revisionOf(`backup:${iso(3.999)}`)],

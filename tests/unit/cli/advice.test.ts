@@ -108,6 +108,18 @@ function plan(reading: View, line: string): string {
     return parsed.name();
 }
 
+describe("a cluster whose StatefulSet is gone", () => {
+    const dataWith = (...names: string[]) => {
+        const objects = names.map((name) => ({ kind: "PersistentVolumeClaim", metadata: { name } }));
+        return first({ ...supported([]), statefulSet: undefined, objects }).data;
+    };
+
+    it("has safe data only if a member's PVC exists", () => {
+        assert.match(dataWith("datadir-db-2"), /safe/);
+        assert.match(dataWith("backups"), /^No member has a PVC/);
+    });
+});
+
 describe("the advice for any two faults", () => {
     it("parses, passes its own plan, and never leads back to the doctor", () => {
         const fault = fc.oneof(

@@ -177,7 +177,7 @@ follow() {
             elif clock_elapsed "$started" "$limit"; then
                 exit_without_backup "the backup pod did not start within $limit s: $(pod_problem)"
             else
-                log_status "waiting: the pod for the backup before this change has not started: $(pod_problem)"
+                log_status "waiting: for the pod of the backup before this change: $(pod_problem)"
             fi
         fi
         if clock_elapsed "$started" "$LONGEST"; then exit_without_backup "the backup did not finish within $LONGEST s"; fi
@@ -216,7 +216,7 @@ pod_problem() {
     if [ -n "$event" ] && observe_is_new_event "$event"; then
         observe_get text "$event"
     else
-        printf 'see kubectl describe pod --selector=job-name=%s' "$BACKUP_JOB"
+        printf 'no problem is reported; see kubectl -n %s describe pod --selector=job-name=%s' "$POD_NAMESPACE" "$BACKUP_JOB"
     fi
 }
 

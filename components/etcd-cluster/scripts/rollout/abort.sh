@@ -29,7 +29,7 @@ abort_if_vetoed() {
 
 # abort_empty_start WHY: aborts because the pods may not bootstrap. WHY is cut, so that an event has room for both remediations.
 abort_empty_start() {
-    abort_with "refused to start an empty cluster: $(printf '%s' "${1%.}" | cut -c 1-1400). $(request_restore_advice). To start without data instead: $(cluster_state_confirm_command). See docs/disaster-recovery.md, 'Restore'"
+    abort_with "refused to start an empty cluster: $(printf '%s' "${1%.}" | cut -c 1-1400). $(request_restore_advice). To start without data instead: $(cluster_state_confirm_command). See docs/disaster-recovery.md, 'Restore into a new stack'"
 }
 
 # abort_if_migration_is_unconfirmed: aborts if a storage migration has started, and its confirmation was removed.
