@@ -24,6 +24,8 @@ export const RECORDED_STATE = "etcd-cluster/cluster-state";
 export const STORAGE_MIGRATION = "etcd-cluster/storage-migration";
 /** The annotation of the rollout Job; see resources/rollout/published-settings.ts. */
 export const PUBLISHED_SETTINGS = "etcd-cluster/settings";
+/** The annotation of the list of users: the namespaces that `clients` sets, as JSON by client name. */
+export const CLIENT_NAMESPACES = "etcd-cluster/client-namespaces";
 /** The annotation that marks a StatefulSet's second revision of one template; see update/patches/revision-stamp.ts. */
 export const STAMP = "etcd-cluster/stamped-generation";
 /** The desired volume size after a resize. The scripts in scripts/lib/ read this annotation by name. */
@@ -207,6 +209,12 @@ export const clientCertificateName = (name: string, client: string) => `${client
 
 /** Name of the Secret that lists the etcd users for the rollout to create. */
 export const userListSecretName = (name: string, hash: string) => `${name}-clients-${hash}`;
+
+/**
+ * Older stacks have a 10-character hash under another resource name. The object names must differ, because the engine
+ * creates the new Secret before it deletes the old one.
+ */
+export const USER_LIST_HASH_LENGTH = 11;
 
 /** etcd recommends at most seven members. Nine leaves room for replacing some. */
 export const MAX_REPLICAS = 9;

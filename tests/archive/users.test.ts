@@ -38,7 +38,7 @@ describe("users and their key ranges", () => {
                         password: members.password,
                     });
                     const isAllowed = (method: string, key: string) =>
-                        call(members.url(), method, { key: btoa(key) }, token).then(
+                        call(members.url(), method, { key: btoa(key) }, String(token)).then(
                             () => true,
                             (error: Error) => (/permission denied/.test(error.message) ? false : Promise.reject(error)),
                         );

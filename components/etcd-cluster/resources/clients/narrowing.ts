@@ -19,7 +19,8 @@ function spans(grants: Grant[], from: string, to: string): boolean {
     return first !== undefined && spans(grants, endOf(first), to);
 }
 
-function covers(after: Grant[], before: Grant[]): boolean {
+/** Whether `after` allows everything that `before` allows. */
+export function covers(after: Grant[], before: Grant[]): boolean {
     return ["read", "write"].every((right) => {
         const allows = ({ rights }: Grant): boolean => rights.includes(right);
         return before.filter(allows).every((grant) => spans(after.filter(allows), grant.key, endOf(grant)));

@@ -3,12 +3,12 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { createHash } from "crypto";
 
-import { clientSecretName, userListSecretName } from "../../names";
+import { CLIENT_NAMESPACES, clientSecretName, USER_LIST_HASH_LENGTH, userListSecretName } from "../../names";
 import type { Client, ClientLayout } from "../../settings/formats/clients";
 import { resolved, type Options } from "../../settings/options";
 import { omitUndefined } from "../../util/omit-undefined";
 import { withClientMetadata } from "../shared/client-metadata";
-import { unforcedMetadata } from "../shared/metadata";
+import { annotationsOf, unforcedMetadata } from "../shared/metadata";
 import { secret } from "../shared/secret";
 
 /** The key in the Secret, and the file name in the rollout's pod. */
@@ -34,22 +34,16 @@ export function userListNames(
 ): { resourceName: string; secretName: pulumi.Input<string> } {
     const hash = clientsHash(options);
     if (typeof hash === "string") {
-        const named = (prefix: string) => userListSecretName(prefix, hash.slice(0, HASH_LENGTH));
+        const named = (prefix: string) => userListSecretName(prefix, hash.slice(0, USER_LIST_HASH_LENGTH));
         return { resourceName: named(component), secretName: named(options.name) };
     }
     // A resource name cannot depend on an Output. The longer hash avoids a conflict when a plain value becomes an Output.
-    const secretName = hash.apply((text) => userListSecretName(options.name, text.slice(0, HASH_LENGTH + 1)));
+    const secretName = hash.apply((text) => userListSecretName(options.name, text.slice(0, USER_LIST_HASH_LENGTH + 1)));
     return { resourceName: `${component}-clients`, secretName };
 }
 
 /**
- * Older stacks have a 10-character hash under another resource name. The object names must differ, because the engine
- * creates the new Secret before it deletes the old one.
- */
-const HASH_LENGTH = 11;
-
-/**
- * scripts/rollout/clients.sh reads these line formats. KEY and END are base64-encoded.
+ * scripts/rollout/clients.sh and `etcd-cluster access` read these line formats. KEY and END are base64-encoded.
  *
  *     user NAME PASSWORD|-
  *     admin NAME
@@ -66,7 +60,14 @@ export function userListSecret(
             const lines = clients.flatMap((client, index) => logins[index]!.flatMap((login) => linesOf(client, login)));
             return `${lines.join("\n")}\n`;
         });
-    return secret(options, name, { [LIST]: text });
+    const namespaces = resolved(options, ["clients"], ({ clients }) =>
+        JSON.stringify(Object.fromEntries(clients.map((client) => [client.name, client.namespace]))),
+    );
+    const annotations = annotationsOf(options, { [CLIENT_NAMESPACES]: namespaces });
+    return {
+        ...secret(options, name, { [LIST]: text }),
+        metadata: { ...unforcedMetadata(options, name), annotations },
+    };
 }
 
 const linesOf = ({ admin, grants }: Client, { user, password }: pulumi.Unwrap<Login>): string[] => [

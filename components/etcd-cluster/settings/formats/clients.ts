@@ -34,7 +34,9 @@ export interface Client {
 
 const ALL_KEYS = "\0";
 const SHAPE = "an object per client name, with access, admin, login, namespace, labels, annotations or generations";
-const MAX_GRANTS = 50;
+/** Each client has up to seven resources, and the memory of a preview grows faster than their number. */
+export const MAX_CLIENTS = 250;
+export const MAX_GRANTS = 500;
 
 export function withClientDefaults(clients: PlainArgs["clients"] = {}): Client[] {
     return Object.entries(clients).map(([name, { login, namespace, generations = [1], admin, access = [] }]) => ({
@@ -121,7 +123,10 @@ export const CLIENTS_SETTING = objectSetting(
 );
 
 function clientProblems(value: Record<string, unknown>): Problem[] {
-    return Object.entries(value).flatMap(([name, client]) => {
+    const names = Object.keys(value);
+    const fix = `That is ${names.length} clients, and the limit is ${MAX_CLIENTS}. Let applications share a client, or create the other users with etcdctl.`;
+    const tooMany = names.length > MAX_CLIENTS ? [{ key: "clients", value: names, fix }] : [];
+    const invalid = Object.entries(value).flatMap(([name, client]): Problem[] => {
         const key = `clients.${name}`;
         if (name === "root" || !isText(/^[a-z]([-a-z0-9]*[a-z0-9])?$/, 40)(name)) {
             return [
@@ -134,6 +139,7 @@ function clientProblems(value: Record<string, unknown>): Problem[] {
         }
         return isRecord(client) ? problemsOf(key, client) : [{ key, value: client, allowed: SHAPE }];
     });
+    return [...tooMany, ...invalid];
 }
 
 function problemsOf(key: string, client: Record<string, unknown>): Problem[] {

@@ -495,11 +495,12 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      */
     jwtKeyGeneration?: number;
     /**
-     * etcd users for applications, by name. A name has up to 40 characters of a-z 0-9 -. Each client gets a Secret and
-     * a role with the permissions in `access`. Removing an entry deletes its user, role and Secret. Other users are
-     * never changed. Changing it is applied in place. If it takes access away (docs/clients.md#take-access-away), etcd
-     * then restarts in one pod at a time. It cannot be an Output, because it decides which users are created; access,
-     * admin, namespace, labels and annotations may be Outputs.
+     * etcd users for applications, by name. Up to 250 clients, each with up to 500 rules; see Limits
+     * (docs/clients.md#limits). A name has up to 40 characters of a-z 0-9 -. Each client gets a Secret and a role with
+     * the permissions in `access`. Removing an entry deletes its user, role and Secret. Other users are never changed.
+     * Changing it is applied in place. If it takes access away (docs/clients.md#take-access-away), etcd then restarts
+     * in one pod at a time. It cannot be an Output, because it decides which users are created; access, admin,
+     * namespace, labels and annotations may be Outputs.
      * @default none
      */
     clients?: Record<string, EtcdClient>;
