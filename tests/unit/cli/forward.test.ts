@@ -4,6 +4,8 @@ import { spawnSync } from "child_process";
 import { CHECKOUT } from "../../../tools/support/paths";
 import { useMachine } from "../../support/unit/machine";
 
+const PROGRAM = process.env.PROGRAM_UNDER_TEST ?? CHECKOUT;
+
 describe("a port-forward", function () {
     this.timeout(120_000);
     const machine = useMachine();
@@ -13,9 +15,10 @@ describe("a port-forward", function () {
         const script = `const { Forward } = require("./cli/cluster/forward");
             const forward = new Forward({ kubectl: require("./cli/cluster/kubectl").kubectlWith([]) });
             forward.start("pod").catch((error) => console.error(error.message)).finally(() => forward.stop());`;
-        const cwd = process.env.PROGRAM_UNDER_TEST ?? CHECKOUT;
-        return spawnSync(process.execPath, ["--require", "tsx/cjs", "--eval", script], { cwd, encoding: "utf8" })
-            .stderr;
+        return spawnSync(process.execPath, ["--require", "tsx/cjs", "--eval", script], {
+            cwd: PROGRAM,
+            encoding: "utf8",
+        }).stderr;
     }
 
     it("hides what kubectl says about a client's connection, and shows why it cannot start", () => {
