@@ -1,7 +1,7 @@
 // The settings that apply only to the members, or only to the other pods.
 import assert from "node:assert/strict";
 
-import type { V1Job } from "@kubernetes/client-node";
+import type { V1CronJobSpec, V1Job, V1JobSpec } from "@kubernetes/client-node";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { raisedRequestsWarning } from "../../../components/etcd-cluster/update/preflight/raised-requests";
@@ -31,6 +31,27 @@ describe("members and Jobs", () => {
             ["true", "all"],
             ["false", "job"],
         ]);
+    });
+
+    it("let jobAnnotations pin only the nodes of pods that end", async () => {
+        const pins = {
+            "karpenter.sh/do-not-disrupt": "true",
+            "cluster-autoscaler.kubernetes.io/safe-to-evict": "false",
+        };
+        const backup = {
+            schedule: "@daily",
+            s3: { bucket: "backups", secret: "keys", region: "eu-central-1" },
+            recoveryWindow: "7d",
+        };
+        const [, registered] = await registerCluster({ tls: "off", backup, jobAnnotations: { ...pins, a: "job" } });
+        const namesOn = (kind: string) =>
+            registered
+                .filter(({ type }) => type.endsWith(kind))
+                .map(({ inputs }) => inputs.spec as V1JobSpec & Partial<V1CronJobSpec>)
+                .map((spec) => (spec.jobTemplate?.spec ?? spec).template.metadata!.annotations!)
+                .map((annotations) => [...Object.keys(pins), "a"].filter((name) => name in annotations).join());
+        assert.deepEqual(namesOn(":Deployment"), ["a", "a"]);
+        assert.deepEqual(new Set(namesOn("Job")), new Set([[...Object.keys(pins), "a"].join()]));
     });
 
     it("cause a warning if a setting for all pods asks for a sidecar", async () => {

@@ -59,7 +59,8 @@ export function memberTemplate(options: OptionsIn<typeof MEMBER_POD_KEYS>, { met
 
 /** Only members get sidecars, which would keep a Job from finishing, and only members need a longer grace period. */
 export function jobTemplate(options: JobPodOptions, component: string, template: BaseTemplate): Template {
-    const { jobLabels: labels, jobAnnotations: annotations } = options;
+    const { jobLabels: labels, jobAnnotations } = options;
+    const annotations = DEPLOYMENTS.includes(component) ? withoutNodePins(jobAnnotations) : jobAnnotations;
     const pod = {
         ...options.pod,
         terminationGracePeriodSeconds: undefined,
@@ -68,6 +69,19 @@ export function jobTemplate(options: JobPodOptions, component: string, template:
     };
     return withPodSettings(options, component, template, { labels, annotations, affinity: {}, pod });
 }
+
+/** The components whose pods never end. */
+const DEPLOYMENTS = ["archiver", "backup-metrics"];
+
+/** The annotations with which Karpenter and the cluster autoscaler keep a pod's node until the pod ends. */
+const NODE_PINS = [
+    "karpenter.sh/do-not-disrupt=true",
+    "karpenter.sh/do-not-evict=true",
+    "cluster-autoscaler.kubernetes.io/safe-to-evict=false",
+];
+
+const withoutNodePins = (annotations: Record<string, string>): Record<string, string> =>
+    Object.fromEntries(Object.entries(annotations).filter(([key, value]) => !NODE_PINS.includes(`${key}=${value}`)));
 
 /** The user's settings for one kind of pod. */
 interface OwnSettings {

@@ -130,7 +130,8 @@ export const PODS = {
     jobAnnotations: {
         ...ANNOTATIONS,
         description: "Annotations of all pods except the members",
-        details: "They add to `podAnnotations`",
+        details:
+            "They add to `podAnnotations`. Those that pin a node, such as `karpenter.sh/do-not-disrupt`, reach only pods that end",
         change: NO_RESTART,
     },
     jobAffinity: {

@@ -209,8 +209,8 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      */
     jobLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /**
-     * Annotations of all pods except the members. They add to `podAnnotations`. Changing it is applied in place,
-     * without restarts.
+     * Annotations of all pods except the members. They add to `podAnnotations`. Those that pin a node, such as
+     * `karpenter.sh/do-not-disrupt`, reach only pods that end. Changing it is applied in place, without restarts.
      * @default none
      */
     jobAnnotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
