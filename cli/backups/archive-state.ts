@@ -1,4 +1,6 @@
 /** The state of the continuous backups, for `status`, `doctor` and `backup list`. */
+import type { V1Deployment } from "@kubernetes/client-node";
+
 import type { ArchiveStatus, ListedWindow } from "../../archiver/contract";
 import { hasOwnVersion } from "../cluster/contract-version";
 import { extractError } from "../cluster/kubectl";
@@ -13,7 +15,7 @@ export async function readArchive(view: View): Promise<ArchiveState | undefined>
     }
     const pod = findArchiver(view);
     if (!pod) {
-        return isContinuous(view) ? { silence: "the archiver is not running" } : undefined;
+        return isContinuous(view) ? explainAbsence(view) : undefined;
     }
     if (!hasOwnVersion(findObject(view, "Pod", pod)!)) {
         return { silence: "only an archiver of another version is running", isUnasked: true };
@@ -26,6 +28,15 @@ export async function readArchive(view: View): Promise<ArchiveState | undefined>
             silence: `the archiver does not answer: ${printable(extractError(stderr)) || "its reply was cut short"}`,
         };
     }
+}
+
+async function explainAbsence({ cluster }: View): Promise<ArchiveState> {
+    const name = cluster.names.archiver;
+    // The diagnosis needs no permission to read Deployments.
+    const deployment = await cluster.get<V1Deployment>("deployment", name).catch(() => undefined);
+    return deployment?.spec?.replicas === 0
+        ? { silence: `the Deployment ${name} is scaled to 0`, isScaledToZero: true }
+        : { silence: "the archiver is not running" };
 }
 
 export function describeArchive(archive: ArchiveState, now = Date.now()): string {

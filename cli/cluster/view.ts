@@ -37,7 +37,7 @@ export interface Member {
     hash?: string;
 }
 
-export type ArchiveState = ArchiveStatus | { silence: string; isUnasked?: true };
+export type ArchiveState = ArchiveStatus | { silence: string; isUnasked?: true; isScaledToZero?: true };
 
 export interface View {
     cluster: Cluster;

@@ -104,7 +104,9 @@ export function archiveFinding({ cluster, archive }: View, now: Date): Finding |
     };
     if ("silence" in archive) {
         const next = cluster.kubectlCommand(
-            `describe deployment,pod --selector etcd-cluster/archiver,k8s-app=${cluster.name}`,
+            archive.isScaledToZero
+                ? `scale deployment ${cluster.names.archiver} --replicas=1`
+                : `describe deployment,pod --selector etcd-cluster/archiver,k8s-app=${cluster.name}`,
         );
         return {
             id: "archiver-down",

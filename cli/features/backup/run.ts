@@ -7,6 +7,7 @@ import type { Cluster } from "../../cluster/cluster";
 import { containerStatuses, pollJob } from "../../cluster/pods";
 import { jobEndCondition } from "../../cluster/view";
 import { formatAge, log, logOnce } from "../../terminal/output";
+import { awaitNewVolume } from "./new-volume";
 
 /** Descriptions of the steps. Containers that only copy tools are reported only if they fail. */
 const STEPS: Record<string, string> = {
@@ -27,6 +28,7 @@ interface Outcome {
 }
 
 export async function runBackup(cluster: Cluster): Promise<Outcome> {
+    await awaitNewVolume(cluster);
     const cronJob = cluster.names.backup;
     const job = `${cronJob}-${Date.now().toString(36)}`;
     const created = await cluster.kubectl.run(["create", "job", job, `--from=cronjob/${cronJob}`]);

@@ -1,7 +1,7 @@
 // A new backup.volume belongs to root, and the kubelet does not hand over a local volume while another pod uses it.
 import assert from "node:assert/strict";
 
-import { backUp, createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";
+import { createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";
 import { cliOk } from "../../support/e2e/cli";
 import { EtcdStack } from "../../support/e2e/stack";
 import { waitFor } from "../../support/shell/wait";
@@ -12,8 +12,7 @@ describe("a first update with a new backup volume", () => {
             await createBackupClaim(stack);
             await stack.upped();
             const job = `job/${stack.name}-backup-volume`;
-            await stack.kubectl("wait", job, "--for=jsonpath={.spec.suspend}=true", "--timeout=180s");
-            await backUp(stack, "first");
+            await cliOk(stack, "backup now");
             assert.match(await cliOk(stack, "backup list"), /^Cluster .*\n.*SOURCE\n.* backup:\d{8}T/m);
             await waitFor(
                 "the end of the listing's pod",

@@ -1,7 +1,9 @@
 // What the commands say about overdue backups, about a restore that cannot fit, and after a rollback.
 import assert from "node:assert/strict";
 
+import { readArchive } from "../../../cli/backups/archive-state";
 import { diagnose } from "../../../cli/diagnosis/diagnose";
+import { awaitNewVolume } from "../../../cli/features/backup/new-volume";
 import { readOpenItems } from "../../../cli/features/doctor/checklist";
 import { describe as describeStatus, buildStatus } from "../../../cli/features/status/status";
 import { cluster, member, view } from "../../support/unit/cli-view";
@@ -87,5 +89,41 @@ describe("after a rollback", () => {
         const items = (formed: string) => checklist(view([member(0)], { objects: [results], state: { formed } }));
         assert.match(await items("c2"), /before a recovery or restore.*etcd-cluster backup now/);
         assert.doesNotMatch(await items("c1"), /backup now/);
+    });
+});
+
+describe("an archiver that does not run", () => {
+    async function findingWith(deployment: () => Promise<object>) {
+        const spec = { template: { spec: { containers: [{ env: [{ name: "KEEP_BASES" }] }] } } };
+        const objects = [{ kind: "Job", metadata: { name: cluster.names.safetyTemplate }, spec }];
+        const reading = view([member(0)], {
+            objects,
+            cluster: Object.assign(Object.create(cluster), { get: deployment }),
+        });
+        return diagnose({ ...reading, archive: await readArchive(reading) }, []).find(
+            ({ id }) => id === "archiver-down",
+        )!;
+    }
+
+    it("is scaled up again if it was scaled to 0", async () => {
+        const { problem, next } = await findingWith(async () => ({ spec: { replicas: 0 } }));
+        assert.equal(problem, "Continuous backups have stopped: the Deployment db-archiver is scaled to 0.");
+        assert.equal(next, cluster.kubectlCommand("scale deployment db-archiver --replicas=1"));
+    });
+
+    it("is described otherwise, also if the Deployment cannot be read", async () => {
+        assert.match((await findingWith(async () => ({ spec: { replicas: 1 } }))).next, / describe /);
+        assert.match((await findingWith(() => Promise.reject(new Error("forbidden")))).next, / describe /);
+    });
+});
+
+describe("a backup to a new volume", () => {
+    it("waits only while a Job is making the volume writable", async () => {
+        const unread = async (...jobs: (object | undefined)[]) => {
+            await awaitNewVolume(Object.assign(Object.create(cluster), { get: async () => jobs.shift() }));
+            return jobs.length;
+        };
+        assert.equal(await unread({ spec: { suspend: false } }, { spec: { suspend: true } }, {}), 1);
+        assert.equal(await unread(undefined, {}), 1);
     });
 });
