@@ -7,6 +7,7 @@ import { allContainers } from "../../cluster/pods";
 import { desiredReplicas, findObject, memberVariable, type View } from "../../cluster/view";
 import { resumeScheduleCommand } from "../../diagnosis/backups";
 import { suggestImages } from "./images";
+import { missingMetadataItems } from "./missing-metadata";
 import { readAlertsItem, type IngressPolicy } from "./prometheus";
 
 export async function readOpenItems(view: View): Promise<string[]> {
@@ -35,6 +36,7 @@ export async function readOpenItems(view: View): Promise<string[]> {
         isOpen && "Restrict the client port: set clientNamespaces.",
         images.some((image) => !image.includes("@sha256:")) && "Pin the images to digests.",
         ...suggestImages([pod, ...jobPods]),
+        ...missingMetadataItems(view),
     ];
     return items.filter((item) => typeof item === "string");
 }

@@ -110,6 +110,13 @@ describe("under a company's admission policies", function () {
         const annotations = (object: string) => stack.kubectl("get", object, "-o", "jsonpath={.metadata.annotations}");
         assert.match(await annotations(`pod/${stack.name}-0`), /Storage team/);
         assert.match(await annotations(`configmap/${stack.name}-formation`), /Platform team/);
+        const { checklist } = JSON.parse(await cliOk(stack, "doctor -o json")) as { checklist: string[] };
+        for (const command of checklist.flatMap((item) => item.split("commonAnnotations: ").slice(1))) {
+            await exits(0, stack, command);
+        }
+        for (const name of ["formation", "backup"]) {
+            assert.match(await annotations(`configmap/${stack.name}-${name}`), /Storage team/);
+        }
     });
 
     it("the Jobs of a storage migration and of a TLS migration run", async () => {
