@@ -19,6 +19,7 @@ import { quorumOnOneNode } from "./placement";
 import { explainQuorum } from "./quorum";
 import { wrongPassword } from "./root-password";
 import { scaledToZero } from "./scaled-to-zero";
+import { slowFindings } from "./slow";
 import { missingTemplates } from "./templates";
 import { abandoned, halfReplaced, pending, unseen, volumeAtRisk } from "./unfinished";
 
@@ -81,6 +82,7 @@ export function risks(view: View, warnings: CoreV1Event[], now: Date): Finding[]
         expiredElsewhere(view, now),
         staleLogins(view),
         unappliedChange(view),
+        ...slowFindings(view),
         ...jobs(view, warnings),
         missingTemplates(view),
         overdueFinding(view, warnings, now),

@@ -39,6 +39,7 @@ const PACKAGES: Record<string, string> = {
     unzip: "unzip",
     zstd: "zstd",
     luajit: "luajit lua-cjson",
+    strace: "strace",
     shellcheck: "shellcheck",
     prometheus: "prometheus",
     promtool: "prometheus",

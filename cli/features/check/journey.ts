@@ -10,6 +10,7 @@ import { isHealthy } from "../../cluster/evidence";
 import { collect } from "../../cluster/kubectl";
 import { memberAt, readView, type Member, type View } from "../../cluster/view";
 import { awaitSuccessor, awaitView, deleteVolume } from "../../cluster/wait";
+import { describeSlowness, findSlowness, isSustained, SLOW_MANUAL, type Slowness } from "../../diagnosis/slow";
 import { log } from "../../terminal/output";
 import { Client, type Write } from "./client";
 import type { ThrowawayStack } from "./stack";
@@ -19,16 +20,35 @@ export interface Measured {
     writes?: number;
     /** The longest time between two acknowledged writes, in seconds. */
     gap?: number;
+    /** A problem that does not fail the step. */
+    warning?: string;
 }
 
 /** The schedule is yearly, because the check takes its own backup. `ephemeralStorage` gives the work directory a `sizeLimit`. */
 const BACKUP = { schedule: "0 0 1 1 *", volume: "backups", ephemeralStorage: "768Mi" };
 const RESUME_SECONDS = 120;
+/** Twice the time after which a slow disk counts as sustained. */
+const VERDICT_SECONDS = 120;
+
+/** Gives the doctor's verdict on the members' disks. While a disk has only just been slow, it waits for more evidence. */
+export async function judgeDisks(read: () => Promise<View>, signal?: AbortSignal): Promise<Measured> {
+    let disks: Slowness[] = [];
+    await poll({ limitMs: VERDICT_SECONDS * 1000, signal }, async () => {
+        disks = findSlowness(await read()).filter(({ id }) => id === "slow-disk");
+        return disks.every(({ verdict }) => verdict !== "new");
+    });
+    const text = `${describeSlowness(disks)} Try a faster StorageClass with --set storageClass=CLASS. See ${SLOW_MANUAL}`;
+    if (disks.some(isSustained)) {
+        throw new Error(text);
+    }
+    return disks.length > 0 ? { warning: text } : {};
+}
 
 export class Journey {
     readonly steps: Record<string, () => Promise<Measured | void>> = {
         create: () => this.create(),
         load: () => this.load(),
+        "disk speed": () => judgeDisks(() => readView(this.cluster), this.signal),
         "scale to 5": () => this.underLoad(() => this.change({ replicas: 5 })),
         "scale to 1": () => this.underLoad(() => this.change({ replicas: 1 })),
         "scale to 3": () => this.underLoad(() => this.change({ replicas: 3 })),

@@ -22,12 +22,13 @@ const GAP_SECONDS = 15;
 /** A gap is only a warning, because its cause may be a busy machine. Only steps that should not interrupt service measure one. */
 export function summarize(steps: StepResult[], versions: string): Summary {
     const passed = steps.every(({ result }) => result === "passed");
-    const warnings = steps
+    const gaps = steps
         .filter(({ gap = 0 }) => gap > GAP_SECONDS)
         .map(
             ({ step, gap }) =>
                 `writes stopped for ${Math.round(gap!)} s during "${step}", which should not interrupt service. None was lost. Check the nodes' load, DNS and the API server, and run the check again.`,
         );
+    const warnings = [...steps.flatMap(({ warning }) => warning ?? []), ...gaps];
     const verdict = `The check has ${passed ? "" : "not "}passed (${versions})${passed && warnings.length > 0 ? ", but with warnings" : ""}.`;
     const lines = [describe(steps), ...warnings.map((warning) => `warning: ${warning}`), verdict];
     return { passed, warnings, text: lines.join("\n") };

@@ -10,6 +10,14 @@ import { add } from "../../command-line";
 import { readWarnings } from "../../diagnosis/diagnose";
 import type { Finding } from "../../diagnosis/finding";
 import { describeCopy, describeJoin, findUnfinishedMigration } from "../../diagnosis/old-members";
+import {
+    describeSlowness,
+    findSlowness,
+    isSustained,
+    REMEDIES,
+    SLOW_MANUAL,
+    type Slowness,
+} from "../../diagnosis/slow";
 import { EXIT } from "../../terminal/errors";
 import { print, type OutputOptions } from "../../terminal/output";
 import { advise } from "./accepted-advice";
@@ -20,7 +28,7 @@ export function addDoctor(program: Command): void {
     add(
         program,
         "doctor",
-        "Says what is wrong, whether the data is safe, and what to run next. For a healthy cluster, it lists the open items of the production checklist. It notes the clients that etcd rejected recently. It changes nothing.",
+        "Says what is wrong, whether the data is safe, and what to run next. For a healthy cluster, it lists the open items of the production checklist. It notes what slowed the members down, and the clients that etcd rejected, in the last minutes. It changes nothing.",
         ["doctor"],
         doctor,
     );
@@ -38,11 +46,13 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
     const replacement = findReplacement(view);
     const automatic = replacement ? [`Automatic replacement: ${replacement.text}.`] : [];
     const unfinishedMigration = findUnfinishedMigration(view);
+    const slowness = findSlowness(view);
+    const paragraphs = [...describeSpeed(slowness), ...describeNotes(notes)];
     if (findings.length > 0) {
         print(
             options,
-            { healthy: false, findings, notes, archive, replacement, unfinishedMigration },
-            [describe(findings), ...automatic, ...describeCopy(view), ...describeNotes(notes)].join("\n\n"),
+            { healthy: false, findings, notes, slowness, archive, replacement, unfinishedMigration },
+            [describe(findings), ...automatic, ...describeCopy(view), ...paragraphs].join("\n\n"),
         );
         return EXIT.unhealthy;
     }
@@ -58,12 +68,22 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
         ...describeCopy(view),
         ...(archive ? [describeArchive(archive)] : []),
         ...automatic,
-        ...describeNotes(notes).flatMap((paragraph) => ["", paragraph]),
+        ...paragraphs.flatMap((paragraph) => ["", paragraph]),
         ...(checklist.length > 0 ? open : []),
     ];
-    const value = { healthy: true, findings, notes, checklist, archive, replacement, unfinishedMigration };
+    const value = { healthy: true, findings, notes, slowness, checklist, archive, replacement, unfinishedMigration };
     print(options, value, lines.join("\n"));
     return EXIT.ok;
+}
+
+/** One paragraph on what is not among the findings, or none. */
+function describeSpeed(slowness: Slowness[]): string[] {
+    const notes = slowness.filter((each) => !isSustained(each));
+    const lines = [
+        `Notes on speed; see ${SLOW_MANUAL}:`,
+        ...notes.map((note) => `  - ${describeSlowness([note])} ${REMEDIES[note.id]}`),
+    ];
+    return notes.length > 0 ? [lines.join("\n")] : [];
 }
 
 /** One paragraph, or none. */

@@ -27,6 +27,7 @@ import {
     type View,
 } from "../../cluster/view";
 import { overdueFinding } from "../../diagnosis/backups";
+import { describeSlowness, findSlowness, isSustained, type Slowness } from "../../diagnosis/slow";
 import { EXIT } from "../../terminal/errors";
 import {
     describePlace,
@@ -46,6 +47,8 @@ export interface Status {
     members: Row[];
     quorum?: "serving" | "down" | "unknown";
     alarms: string[];
+    /** The disks and networks that are slow now. Absent if there is none. */
+    slowness?: Slowness[];
     /** A recovery or restore of this command that may still replace the data. */
     request?: string;
     /** Why no member could list the members. The rows then come from the pods alone. */
@@ -121,13 +124,15 @@ export function buildStatus(view: View, now = new Date()): Status {
     const request = findPendingRequest(view);
     const expiry = findFirstExpiry(view, now);
     const problem = view.problem && `no member could show the member table: ${view.problem}`;
+    const slowness = findSlowness(view).filter((each) => isSustained(each) || each.verdict === "new");
     return {
         cluster: name,
         namespace,
         context,
-        members: memberRows(view),
+        members: memberRows(view).map((row) => withSpeed(row, slowness)),
         quorum: byQuorum(view, { serving: "serving", down: "down", unknown: "unknown" } as const),
         alarms: describeAlarms(view, now),
+        slowness: slowness.length > 0 ? slowness : undefined,
         request: request && describeRequest(request),
         problem: otherVersion
             ? `${otherVersion.problem} This shows only what Kubernetes knows of them.`
@@ -186,6 +191,11 @@ function memberRows({ members, membership, oldMembers = [] }: View): Row[] {
     return [...rows, ...others.map(({ id, name }) => ({ name: printable(name) || "(not started)", id, ...unknown }))];
 }
 
+function withSpeed(row: Row, slowness: Slowness[]): Row {
+    const isSlow = slowness.some((each) => each.member === row.name && isSustained(each));
+    return isSlow && row.health === "healthy" ? { ...row, health: "slow" } : row;
+}
+
 function describeAlarms(view: View, now: Date): string[] {
     const full = view.membership?.alarms.filter(({ type }) => type === "NOSPACE") ?? [];
     const expiry = findFirstExpiry(view, now);
@@ -220,6 +230,7 @@ export function describe(status: Status, cluster: Cluster, now = Date.now()): st
         ...(status.request ? [`pending: ${status.request}`] : []),
         ...(problem ? [problem] : []),
         ...reasons,
+        ...(status.slowness ?? []).map((each) => describeSlowness([each])),
         ...(status.backupsOverdue ? [status.backupsOverdue] : []),
     ];
     const unscheduled = status.backupsSuspended ? "none, because the CronJob is suspended" : NOT_SCHEDULED;
@@ -251,7 +262,7 @@ const YELLOW = 33;
 export function coloured(text: string): string {
     const colours: [RegExp, number][] = [
         [/\b(healthy)$/gm, GREEN],
-        [/\b(learner)$/gm, YELLOW],
+        [/\b(learner|slow)$/gm, YELLOW],
         [/\b(unhealthy|unreachable|stopped|NOSPACE|CORRUPT|EXPIRED)$/gm, RED],
         [/^(alarm .*|no member .*)$/gm, RED],
     ];

@@ -5,7 +5,10 @@
 import { X509Certificate } from "crypto";
 
 import { attempt } from "../util/attempt";
+import { parseSample, type Sample } from "./samples";
 import { CONTRACT_VERSION } from "./version";
+
+export type { Histogram, Sample } from "./samples";
 
 export interface PodReport extends EtcdReport {
     /** What the scripts are doing, in the format of reason-codes.ts. It is stale while the pod is Ready. */
@@ -21,6 +24,8 @@ export interface PodReport extends EtcdReport {
     clusterId?: string;
     generation?: string;
     freeBytes: number;
+    /** The counters of the current etcd process over the last minutes, oldest first. */
+    samples?: Sample[];
     certificateBegins?: Date;
     certificateEnds?: Date;
     /** The expiry of the CA that signed the member's certificate. */
@@ -76,6 +81,7 @@ export function parseReport(record: string): PodReport | undefined {
         clusterId: text("clusterId"),
         generation: text("generation"),
         freeBytes: number("freeBytes"),
+        samples: text("samples")?.split("\n").map(parseSample),
         ...parseEtcdReport(record),
         ...parseExpiries(text("certificates") ?? ""),
     };

@@ -44,7 +44,7 @@ describe("etcd-cluster check", () => {
         console.log(stderr, stdout);
         assert.equal(status, 0);
         assert.doesNotMatch(stderr, /MaxListeners/);
-        for (const step of ["create", "load", "restore", "clean up"]) {
+        for (const step of ["create", "load", "disk speed", "restore", "clean up"]) {
             assert.match(stdout, new RegExp(`^${step} +passed +\\d+ `, "m"));
         }
         for (const step of ["scale to 5", "scale to 1", "scale to 3", "rolling change", "lost disk", "backup"]) {
@@ -62,7 +62,7 @@ describe("etcd-cluster check", () => {
         process.kill(-check.pid, "SIGINT");
         const { status, stdout } = await check.ended;
         assert.equal(status, 1);
-        assert.deepEqual(resultsIn(stdout), ["interrupted", ...Array(8).fill("not run"), "passed"]);
+        assert.deepEqual(resultsIn(stdout), ["interrupted", ...Array(9).fill("not run"), "passed"]);
         await isGone(check.namespace());
         assert.deepEqual(files(), []);
     });
@@ -75,8 +75,13 @@ describe("etcd-cluster check", () => {
         await inIt("exec", "check-0", "-c", "etcd", "--", "etcdctl", "del", key);
         const { status, stdout } = await check.ended;
         assert.equal(status, 1);
-        assert.deepEqual(resultsIn(stdout), ["passed", "passed", "failed", ...Array(6).fill("not run"), "passed"]);
-        assert.equal(JSON.parse(stdout).steps[2].error, `1 acknowledged writes are missing, such as ${key}`);
+        assert.deepEqual(resultsIn(stdout), [
+            ...Array(3).fill("passed"),
+            "failed",
+            ...Array(6).fill("not run"),
+            "passed",
+        ]);
+        assert.equal(JSON.parse(stdout).steps[3].error, `1 acknowledged writes are missing, such as ${key}`);
         await isGone(check.namespace());
         assert.deepEqual(files(), [`${check.namespace()}-report.json`]);
     });

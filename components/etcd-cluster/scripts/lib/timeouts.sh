@@ -18,6 +18,7 @@ ROOT_REQUEST_SECONDS=60   # a request to an etcd that has just started on restor
 V2_CHECK_SECONDS=20       # the scan for v2 data blocks the reconcile loop, which must veto within VETO_SECONDS
 REPORT_METRICS_SECONDS=10 # the metrics in a report; with the next, it stays below the 20 s for which the command waits
 REPORT_QUORUM_SECONDS=5   # the check of the quorum in a report
+SAMPLE_SECONDS=15         # between two samples for a report; doctor needs three intervals to tell a slow disk from a slow moment
 
 # Probes.
 STARTUP_PROBE_SECONDS=5  # one run; each failure is a pod event, and the kubelet's timeout is 10 s

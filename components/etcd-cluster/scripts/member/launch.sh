@@ -84,6 +84,7 @@ launch_set_initial_check() {
 # launch_reset_state: removes the state of the previous etcd process and of any fencing, and marks the member entry as used.
 launch_reset_state() {
     rm -f "$STATE_DIR/auth-verified" "$STATE_DIR/url-updated" "$STATE_DIR/exited" "$STATE_DIR/cluster-state-seen" "$STATE_DIR/epoch-published" "$STATE_DIR/cluster-state-agreed"
+    rm -f "$STATE_DIR/samples" "$STATE_DIR/last-sample"
     rm -f "$DATA_ROOT/unlaunched" "$DATA_ROOT/held" "$DATA_ROOT/newer-life"
     file_flush "$DATA_ROOT"
 }

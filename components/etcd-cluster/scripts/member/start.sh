@@ -60,6 +60,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/member/protect.sh"
 . "$SCRIPTS_DIR/member/inherit.sh"
 . "$SCRIPTS_DIR/member/stall.sh"
+. "$SCRIPTS_DIR/member/sample.sh"
 . "$SCRIPTS_DIR/member/leadership.sh"
 . "$SCRIPTS_DIR/member/scale-down.sh"
 . "$SCRIPTS_DIR/member/launch.sh"

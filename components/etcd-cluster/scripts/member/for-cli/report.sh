@@ -5,6 +5,10 @@ set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/clock.sh"
+. "$SCRIPTS_DIR/member/sample.sh"
 
 CONTRACT_VERSION=1                        # that of contract/version.ts
 
@@ -30,12 +34,15 @@ print_lines() {
     while IFS= read -r line || [ -n "$line" ]; do printf '%s %s\n' "$1" "$line"; done 2>/dev/null <"$2"
 }
 
-# print_etcd: prints the metrics of the local etcd, and whether it confirms a quorum.
+# print_etcd: prints the metrics of the local etcd, its earlier samples and a current one, and whether it confirms a quorum.
 print_etcd() {
     local metrics
-    metrics=$(timeout "$REPORT_METRICS_SECONDS" wget -q -O - "$LOCAL_METRICS_URL/metrics" 2>/dev/null |
-        sed -En 's/^etcd_(server_(id|version|is_le|has_leader|proposals_)|mvcc_db_total|debugging_mvcc_current)/metrics &/p')
-    if [ -n "$metrics" ]; then printf '%s\n' "$metrics"; fi
+    # The samples are read first, so that none is newer than the metrics.
+    sed 's/^/samples /' "$STATE_DIR/samples" 2>/dev/null
+    metrics=$(timeout "$REPORT_METRICS_SECONDS" wget -q -O - "$LOCAL_METRICS_URL/metrics" 2>/dev/null | grep '^etcd_')
+    if [ -z "$metrics" ]; then return 0; fi
+    printf '%s\n' "$metrics" | sed -En 's/^etcd_(server_(id|version|is_le|has_leader|proposals_)|mvcc_db_total|debugging_mvcc_current)/metrics &/p'
+    echo "samples $(printf '%s\n' "$metrics" | sample_print)"
     case $metrics in *'has_leader 1'*)
         timeout "$REPORT_QUORUM_SECONDS" wget -q -O - "$LOCAL_METRICS_URL/readyz?exclude=data_corruption" >/dev/null 2>&1 && echo 'hasQuorum yes' ;;
     esac

@@ -28,6 +28,7 @@ reconcile_loop() {
 # reconcile_round: one round; succeeds when nothing is left to do.
 reconcile_round() {
     etcd_read_metrics || return 1
+    sample_keep
     disk_record_member_id
     if [ "$HAS_LEADER" != 1 ]; then
         reconcile_leaderless
