@@ -28,6 +28,8 @@ interface Interval {
 /** The least time between the first and the last slow operation of a sustained problem, and the least number of operations. */
 const SUSTAINED_SECONDS = 30;
 const SUSTAINED_COUNT = 10;
+/** Without operations, nothing would show that a disk has recovered. So a streak ends this long after its last one. */
+const STALE_SECONDS = 60;
 /** Fewer slow operations say nothing about a percentile. */
 const LEAST_SLOW_COUNT = 3;
 /** etcd times an operation until its thread runs again. Without enough CPU, only this multiple of a limit points to another cause. */
@@ -50,7 +52,7 @@ export function judgeLatency(samples: Sample[], name: string, limitSeconds: numb
         .filter(({ count }) => count > 0);
     // An interval without operations does not end the streak, because an idle cluster rarely syncs.
     const streak = intervals.slice(intervals.map(isMostlySlow).lastIndexOf(false) + 1);
-    if (total(streak, "unexplained") >= LEAST_SLOW_COUNT) {
+    if (total(streak, "unexplained") >= LEAST_SLOW_COUNT && samples.at(-1)!.time - streak.at(-1)!.to < STALE_SECONDS) {
         const isLong = streak.at(-1)!.from - streak[0]!.to >= SUSTAINED_SECONDS;
         return summarize(isLong && total(streak, "count") >= SUSTAINED_COUNT ? "sustained" : "new", streak);
     }

@@ -51,6 +51,7 @@ describe("a slow disk", () => {
             [[FAST, SLOW, SLOW, SLOW], "new"],
             [repeated(8, syncs(1, 300)), "new"],
             [[...SLOW_MINUTE, FAST], "occasional"],
+            [[...SLOW_MINUTE, ...repeated(4, {})], "occasional"],
             [repeated(8, { durations: { wal: [...repeated(90, 2), ...repeated(10, 300)] } }), "occasional"],
         ];
         for (const [periods, verdict] of cases) {
