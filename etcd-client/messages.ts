@@ -58,6 +58,13 @@ message UserGetResponse { repeated string roles = 2; }
 message RoleListResponse { repeated string names = 2; }
 message RoleGetRequest { string name = 1; }
 message RoleGetResponse { repeated bytes permissions = 2; }
+message UserOptions { bool noPassword = 1; }
+message UserAddRequest { string name = 1; string password = 2; UserOptions options = 3; }
+message UserDeleteRequest { string name = 1; }
+message UserChangePasswordRequest { string name = 1; string password = 2; }
+message UserGrantRoleRequest { string user = 1; string role = 2; }
+message RoleAddRequest { string name = 1; }
+message RoleGrantPermissionRequest { string name = 1; Permission permission = 2; }
 `;
 
 export interface Header {
@@ -110,6 +117,12 @@ export interface Responses {
     "Auth/UserGet": { roles: string[] };
     "Auth/RoleList": { names: string[] };
     "Auth/RoleGet": { permissions: Buffer[] };
+    "Auth/UserAdd": unknown;
+    "Auth/UserDelete": unknown;
+    "Auth/UserChangePassword": unknown;
+    "Auth/UserGrantRole": unknown;
+    "Auth/RoleAdd": unknown;
+    "Auth/RoleGrantPermission": unknown;
 }
 
 export type Method = keyof Responses;

@@ -5,7 +5,7 @@ import { prefixRangeEnd } from "./ranges";
 import type { SnapshotFile } from "./snapshot-file";
 
 /** In the order of etcd's enum. */
-const RIGHTS = ["read", "write", "readwrite"] as const;
+export const RIGHTS = ["read", "write", "readwrite"] as const;
 /** The role that allows everything. etcd ignores its permissions. */
 export const ROOT = "root";
 
