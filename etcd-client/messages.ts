@@ -1,5 +1,5 @@
 /** The parts of etcd's public gRPC API that this project uses. 64-bit integers are decimal strings, because lease IDs need all bits. */
-import { parse, type Type } from "protobufjs";
+import { parse, type Long, type Type } from "protobufjs";
 
 /** A method whose request or response is not declared here uses `Empty`. */
 const API = `syntax = "proto3";
@@ -8,6 +8,7 @@ message Header { uint64 clusterId = 1; uint64 memberId = 2; int64 revision = 3; 
 message KeyValue { bytes key = 1; int64 modRevision = 3; bytes value = 5; int64 lease = 6; }
 message Event { bool isDelete = 1; KeyValue kv = 2; }
 message StoredPut { bytes kv = 2; }
+message StoredKey { bytes key = 1; int64 lease = 6; }
 message StoredLease { int64 id = 1; int64 ttl = 2; }
 message StoredUser { string name = 1; repeated string roles = 3; }
 message StoredRole { string name = 1; repeated bytes permissions = 2; }
@@ -139,8 +140,6 @@ export const messageType = (method: Method, direction: "Request" | "Response"): 
 
 const EVENT = root.lookupType("Event");
 const STORED_PUT = root.lookupType("StoredPut");
-const KEY_VALUE = root.lookupType("KeyValue");
-export const decodeKeyValue = (bytes: Buffer): KeyValue => decode<KeyValue>(KEY_VALUE, bytes);
 export const decodeEvent = (bytes: Buffer): Event => decode<Event>(EVENT, bytes);
 
 /** Converts a KeyValue from a snapshot file to a watch event. A stored deletion lacks its revision, so pass `deletedAt`. */
@@ -151,8 +150,21 @@ export function storedEvent(kv: Buffer, deletedAt?: number): Buffer {
         : encode(EVENT, { isDelete: true, kv: { key: decodeEvent(put).kv.key, modRevision: deletedAt } });
 }
 
-export const decodeLease = (bytes: Buffer): { id: string; ttl: string } =>
-    decode(root.lookupType("StoredLease"), bytes);
+const STORED_KEY = root.lookupType("StoredKey");
+const STORED_LEASE = root.lookupType("StoredLease");
+
+/** A database has millions of keys and leases, and `decode` would spend most of the time on their decimal strings. */
+const toBigInt = ({ high, low }: Long): bigint => (BigInt(high) << 32n) | BigInt(low >>> 0);
+
+export function decodeStoredKey(bytes: Buffer): { key: Buffer; lease: bigint } {
+    const { key, lease } = STORED_KEY.decode(bytes) as unknown as { key: Buffer; lease: Long };
+    return { key, lease: toBigInt(lease) };
+}
+
+export function decodeLease(bytes: Buffer): { id: bigint; ttl: number } {
+    const { id, ttl } = STORED_LEASE.decode(bytes) as unknown as { id: Long; ttl: Long };
+    return { id: toBigInt(id), ttl: Number(toBigInt(ttl)) };
+}
 
 export const decodeUser = (bytes: Buffer): { name: string; roles: string[] } =>
     decode(root.lookupType("StoredUser"), bytes);

@@ -4,7 +4,7 @@
  */
 import * as fs from "fs";
 
-import { decodeKeyValue, decodeLease, storedEvent } from "./messages";
+import { decodeLease, decodeStoredKey, storedEvent } from "./messages";
 
 const MAGIC = 0xed0cdaed;
 const FORMAT = 2;
@@ -27,7 +27,7 @@ export interface Change {
 /** One put or deletion of a key. */
 export interface StoredRevision {
     key: Buffer;
-    lease: string;
+    lease: bigint;
     isDelete: boolean;
     /** The key, the value, and the 50 bytes or so that etcd and bbolt add. */
     bytes: number;
@@ -73,10 +73,10 @@ export class SnapshotFile {
 
     /** The granted TTL of each lease. */
     get leases(): Map<string, number> {
-        return new Map(Array.from(this.readLeases(), ({ id, ttl }) => [id, Number(ttl)]));
+        return new Map(Array.from(this.readLeases(), ({ id, ttl }) => [String(id), ttl]));
     }
 
-    *readLeases(): Generator<{ id: string; ttl: string }> {
+    *readLeases(): Generator<{ id: bigint; ttl: number }> {
         for (const [, value] of this.readBucket("lease")) {
             yield decodeLease(value);
         }
@@ -85,7 +85,7 @@ export class SnapshotFile {
     /** Yields the current revision of each key and all history, oldest first. */
     *revisions(): Generator<StoredRevision> {
         for (const [revision, value] of this.readBucket("key")) {
-            const { key, lease } = decodeKeyValue(value);
+            const { key, lease } = decodeStoredKey(value);
             const bytes = HEADER + revision.length + value.length;
             yield { key, lease, isDelete: revision.length > REVISION_BYTES, bytes };
         }

@@ -1,5 +1,10 @@
 /** How many bytes each key takes in a database. It keeps no value. */
 import type { SnapshotFile } from "../../../etcd-client/snapshot-file";
+import { log } from "../../terminal/output";
+import { KeyTable } from "./key-table";
+
+/** Reading this many revisions takes some seconds. */
+const PROGRESS_REVISIONS = 1_000_000;
 
 export interface Sizes {
     /** The keys that exist now. A deleted key has only history. */
@@ -14,10 +19,9 @@ export interface Sizes {
 
 export const totalBytes = ({ liveBytes, historyBytes }: Sizes): number => liveBytes + historyBytes;
 
-/** The figures are in typed arrays, because an object for each key would need twice the memory. */
+/** The figures are in typed arrays, by the rows of `table`, because an object for each key would need too much memory. */
 export class KeySizes {
-    /** Each key's row in the arrays. The keys are in latin1, which sorts like their bytes. */
-    private readonly rows = new Map<string, number>();
+    readonly table: KeyTable;
     private readonly liveBytes: Uint32Array;
     private readonly historyBytes: Float64Array;
     private readonly writes: Uint32Array;
@@ -26,28 +30,39 @@ export class KeySizes {
     constructor(snapshot: SnapshotFile) {
         // There are at most as many keys as revisions. The rows that stay unused take no memory.
         const { entries } = snapshot.measureBucket("key");
-        this.liveBytes = new Uint32Array(entries);
-        this.historyBytes = new Float64Array(entries);
-        this.writes = new Uint32Array(entries);
-        this.leases = new BigInt64Array(entries);
+        this.table = new KeyTable(entries);
+        this.liveBytes = new Uint32Array(entries + 1);
+        this.historyBytes = new Float64Array(entries + 1);
+        this.writes = new Uint32Array(entries + 1);
+        this.leases = new BigInt64Array(entries + 1);
+        let read = 0;
         for (const { key, lease, isDelete, bytes } of snapshot.revisions()) {
-            const row = this.findOrAddRow(key.toString("latin1"));
+            const row = this.table.findOrAdd(key);
             this.historyBytes[row]! += this.liveBytes[row]! + (isDelete ? bytes : 0);
             this.liveBytes[row] = isDelete ? 0 : bytes;
             this.writes[row]! += isDelete ? 0 : 1;
-            this.leases[row] = BigInt(lease);
+            this.leases[row] = lease;
+            if (++read % PROGRESS_REVISIONS === 0) {
+                log(`  ${Math.floor((100 * read) / entries)}% of the revisions are counted`);
+            }
         }
     }
 
-    /** Sorted, and with the deleted keys that still have history. */
-    keysBelow(prefix: string): string[] {
-        return [...this.rows.keys()].filter((key) => key.startsWith(prefix)).sort();
+    /** The share of the history in the bytes of all keys. */
+    historyShare(): number {
+        const add = (sum: number, bytes: number): number => sum + bytes;
+        const history = this.historyBytes.reduce(add, 0);
+        return history && history / this.liveBytes.reduce(add, history);
     }
 
-    sum(keys: Iterable<string> = this.rows.keys()): Sizes {
+    /** The history of a key that was written more than once, or else 0. */
+    rewrittenBytes(row: number): number {
+        return this.writes[row]! > 1 ? this.historyBytes[row]! : 0;
+    }
+
+    sum(rows: Uint32Array): Sizes {
         const sum = { keys: 0, leasedKeys: 0, liveBytes: 0, historyBytes: 0, rewrites: 0 };
-        for (const key of keys) {
-            const row = this.rows.get(key)!;
+        for (const row of rows) {
             sum.keys += Number(this.liveBytes[row]! > 0);
             sum.leasedKeys += Number(this.leases[row] !== 0n);
             sum.liveBytes += this.liveBytes[row]!;
@@ -59,15 +74,6 @@ export class KeySizes {
 
     /** The lease ID of each key, sorted. A key without a lease has 0. */
     sortedLeases(): BigInt64Array {
-        return this.leases.slice(0, this.rows.size).sort();
-    }
-
-    private findOrAddRow(key: string): number {
-        let row = this.rows.get(key);
-        if (row === undefined) {
-            row = this.rows.size;
-            this.rows.set(key, row);
-        }
-        return row;
+        return this.leases.slice(1, this.table.count + 1).sort();
     }
 }

@@ -14,9 +14,8 @@ export interface LeaseUsage {
 export function countLeases(snapshot: SnapshotFile, sizes: KeySizes): LeaseUsage[] {
     const attached = sizes.sortedLeases();
     const byTtl = new Map<number, LeaseUsage>();
-    for (const { id, ttl } of snapshot.readLeases()) {
-        const keys = countBelow(attached, BigInt(id) + 1n) - countBelow(attached, BigInt(id));
-        const ttlSeconds = Number(ttl);
+    for (const { id, ttl: ttlSeconds } of snapshot.readLeases()) {
+        const keys = countBelow(attached, id + 1n) - countBelow(attached, id);
         const usage = byTtl.get(ttlSeconds) ?? { ttlSeconds, leases: 0, withoutKeys: 0, keys: 0 };
         usage.leases++;
         usage.withoutKeys += Number(keys === 0);

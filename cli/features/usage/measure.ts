@@ -34,49 +34,45 @@ export interface Usage {
 export function measureUsage(snapshot: SnapshotFile, prefix: Buffer): Usage {
     const sizes = new KeySizes(snapshot);
     const users = readUsers(snapshot);
-    const all = groupOf(sizes.keysBelow(prefix.toString("latin1")), prefix.toString("latin1"));
+    const { table } = sizes;
+    const all = groupOf(table, table.rowsBelow(prefix), prefix.toString("latin1"));
     const toRow = (group: Group): Row => ({
         name: shown(Buffer.from(group.name, "latin1").toString("base64")),
-        ...sizes.sum(group.keys),
+        ...sizes.sum(group.rows),
         writers: writersOf(group, users)
             .sort((a, b) => Number(a.roles.includes(ROOT)) - Number(b.roles.includes(ROOT)))
             .map(({ name, client }) => ({ user: name, client })),
     });
-    const rewrittenBytes = (key: string): number => {
-        const { rewrites, historyBytes } = sizes.sum([key]);
-        return rewrites > 0 ? historyBytes : 0;
-    };
-    const whole = sizes.sum();
-    const historyShare = whole.historyBytes / (totalBytes(whole) || 1);
+    const rewritten = largest(all.rows, KEY_ROWS, (row) => sizes.rewrittenBytes(row));
     return {
         databaseBytes: snapshot.size,
         defragmentationBytes: snapshot.size - snapshot.usedBytes(),
-        compactionBytes: Math.round(historyShare * snapshot.measureBucket("key").bytes),
+        compactionBytes: Math.round(sizes.historyShare() * snapshot.measureBucket("key").bytes),
         isAuthEnabled: users.isAuthEnabled,
         total: toRow(all),
-        prefixes: largestGroups(divide(all), sizes, users).map(toRow),
-        mostRewritten: largest(all.keys, KEY_ROWS, rewrittenBytes).map((key) => toRow({ name: key, keys: [key] })),
+        prefixes: largestGroups(divide(table, all), sizes, users).map(toRow),
+        mostRewritten: rewritten.map((row) => toRow({ name: table.keyOf(row), rows: Uint32Array.of(row) })),
         leases: countLeases(snapshot, sizes),
     };
 }
 
 /** A group whose parts have different writers is replaced by those parts, so that a row names one application. */
 function largestGroups(groups: Iterable<Group>, sizes: KeySizes, users: Users): Group[] {
-    const weigh = ({ keys }: Group): number => totalBytes(sizes.sum(keys));
+    const weigh = ({ rows }: Group): number => totalBytes(sizes.sum(rows));
     const divided = largest(groups, PREFIX_ROWS, weigh).flatMap((group) => {
         const writers = { ...users, users: writersOf(group, users) };
-        const parts = takeIfFew(divide(group));
+        const parts = takeIfFew(divide(sizes.table, group));
         const isShared = parts?.some((part) => writersOf(part, writers).length < writers.users.length);
         return parts && isShared ? largestGroups(parts, sizes, writers) : [group];
     });
     return largest(divided, PREFIX_ROWS, weigh);
 }
 
-function writersOf({ name, keys }: Group, users: Users): User[] {
+function writersOf({ name, rows }: Group, users: Users): User[] {
     const bytes = Buffer.from(name, "latin1");
     const mayWriteKey = ({ permissions }: User): boolean =>
         permissions.some((each) => each.rights !== "read" && coversKey(each, bytes));
-    return keys.length === 1 ? users.users.filter(mayWriteKey) : findWriters(users, bytes);
+    return rows.length === 1 ? users.users.filter(mayWriteKey) : findWriters(users, bytes);
 }
 
 /** The heaviest items first, without those that weigh nothing. It never holds more than `count`, since there may be millions. */

@@ -106,6 +106,7 @@ describe("etcd-cluster", () => {
             "while head -c 1000000 /dev/zero | tr '\\0' x | /toolbox/sh /scripts/etcdctl.sh put private-key; do :; done";
         await stack.kubectl("exec", `${stack.name}-0`, "-c", "etcd", "--", "/toolbox/sh", "-c", fill);
         await diagnosed(stack, "database-full");
+        assert.match(await cliOk(stack, "usage"), /^PREFIX.*\nprivate-key +1 +0 +1\.0MB +[\d.]+MB /m);
         await cliOk(stack, "reclaim --dry-run");
         assert.equal((await cli(stack, "reclaim", "another-name\n")).status, 3);
         await repaired(stack, "database-full");

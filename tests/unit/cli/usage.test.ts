@@ -4,12 +4,34 @@ import assert from "node:assert/strict";
 import * as fc from "fast-check";
 
 import { divide, groupOf } from "../../../cli/features/usage/groups";
+import { KeyTable } from "../../../cli/features/usage/key-table";
 import type { Row, Usage } from "../../../cli/features/usage/measure";
 import { describeUsage } from "../../../cli/features/usage/text";
 
 const numbered = (prefix: string, count: number): string[] => [...Array(count).keys()].map((index) => prefix + index);
 
-const namesOf = (keys: string[]): string[] => Array.from(divide(groupOf(keys.sort(), "")), ({ name }) => name);
+function groupsOf(keys: string[]): { name: string; keys: string[] }[] {
+    const table = new KeyTable(keys.length);
+    keys.forEach((key) => table.findOrAdd(Buffer.from(key, "latin1")));
+    const groups = divide(table, groupOf(table, table.rowsBelow(Buffer.alloc(0)), ""));
+    return Array.from(groups, ({ name, rows }) => ({ name, keys: Array.from(rows, (row) => table.keyOf(row)) }));
+}
+
+const namesOf = (keys: string[]): string[] => groupsOf(keys).map(({ name }) => name);
+
+describe("the key table of usage", () => {
+    it("finds each key again, among so many that hashes collide", () => {
+        const keys = numbered("/a/", 50_000).map((key) => Buffer.from(key));
+        const table = new KeyTable(keys.length);
+        const rows = keys.map((key) => table.findOrAdd(key));
+        assert.equal(new Set(rows).size, keys.length);
+        assert.deepEqual(
+            keys.map((key) => table.findOrAdd(key)),
+            rows,
+        );
+        assert.equal(table.rowsBelow(Buffer.from("/a/4999")).length, 11);
+    });
+});
 
 describe("the groups of usage", () => {
     it("begin below the part that all keys share, and are named by all that their keys share", () => {
@@ -28,9 +50,9 @@ describe("the groups of usage", () => {
 
     it("have every key once, and exactly the keys that a deletion of their prefix would remove", () => {
         const key = fc.string({ unit: fc.constantFrom(..."/:ab\0\xff"), minLength: 1, maxLength: 6 });
-        const keys = fc.uniqueArray(key, { maxLength: 400, size: "max" }).map((all) => all.sort());
-        const holds = fc.property(keys, (all) => {
-            const groups = [...divide(groupOf(all, ""))];
+        const holds = fc.property(fc.array(key, { maxLength: 400, size: "max" }), (keys) => {
+            const groups = groupsOf(keys);
+            const all = [...new Set(keys)].sort();
             assert.deepEqual(
                 groups.flatMap((group) => group.keys),
                 all,
