@@ -1,15 +1,7 @@
 /** A change to the StatefulSet's pod template that some members do not have. */
-import { isDeepStrictEqual } from "util";
+import type { V1ControllerRevision, V1Pod, V1PodTemplateSpec, V1StatefulSet } from "@kubernetes/client-node";
 
-import type {
-    V1Container,
-    V1ControllerRevision,
-    V1Pod,
-    V1PodTemplateSpec,
-    V1StatefulSet,
-} from "@kubernetes/client-node";
-
-import { IGNORED_ANNOTATIONS, RESTART_VARIABLE_PREFIX } from "../../components/etcd-cluster/for-cli";
+import { differingFields } from "../../components/etcd-cluster/for-cli";
 import type { Cluster } from "./cluster";
 
 export interface PendingChange {
@@ -39,35 +31,4 @@ export async function readPendingChange(
     const differences = revisions.map((name) => differingFields(templates[names.indexOf(name!)], templates[0]));
     const outdated = staying.filter((_, index) => differences[index]!.length > 0).map(({ name }) => name);
     return outdated.length > 0 ? { members: outdated, fields: [...new Set(differences.flat())] } : undefined;
-}
-
-function differingFields(old?: V1PodTemplateSpec, desired?: V1PodTemplateSpec): string[] {
-    if (!old || !desired) {
-        return [];
-    }
-    const before = fieldsOf(old);
-    const after = fieldsOf(desired);
-    const valuesOf = (fields: Field[], name: string): Field[] => fields.filter(([each]) => each === name);
-    return [...new Set([...after, ...before].map(([name]) => name))].filter(
-        (name) => !isDeepStrictEqual(valuesOf(before, name), valuesOf(after, name)),
-    );
-}
-
-/** Several containers may have a field of the same name. */
-type Field = [name: string, value: unknown];
-
-function fieldsOf({ metadata, spec }: V1PodTemplateSpec): Field[] {
-    const { containers = [], initContainers = [], ...pod } = spec ?? {};
-    const fieldsOfContainer = ({ env = [], ...container }: V1Container): Field[] => [
-        ...env
-            .filter(({ name }) => !name.startsWith(RESTART_VARIABLE_PREFIX))
-            .map((variable): Field => [variable.name, variable]),
-        ...Object.entries(container),
-    ];
-    return [
-        ...[...containers, ...initContainers].flatMap(fieldsOfContainer),
-        ...Object.entries(pod),
-        ...Object.entries(metadata?.annotations ?? {}).filter(([name]) => !IGNORED_ANNOTATIONS.includes(name)),
-        ["labels", metadata?.labels],
-    ];
 }

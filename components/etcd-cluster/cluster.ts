@@ -34,10 +34,14 @@ import { changeGuards, frozenInputs } from "./update/guards";
 import { pinKubernetesCluster } from "./update/guards/kubernetes-cluster";
 import { refuseVulnerableDefault } from "./update/guards/default-version";
 import { patches } from "./update/patches";
+import { secretData } from "./update/patches/secret-data";
 import { preflight } from "./update/preflight";
+import { falseConflicts } from "./update/preflight/false-conflicts";
+import { progress } from "./update/preflight/progress";
 import { hasMigrated } from "./update/preflight/replacement";
 import { sameObjects } from "./update/preflight/same-objects";
 import { leavesWorkingStore } from "./update/preflight/store-change";
+import { summary } from "./update/preflight/summary";
 import { Resumption } from "./update/resume";
 import { isUnresolved } from "./util/unresolved";
 
@@ -106,6 +110,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const resumption = new Resumption(name, () => context);
         const hasObjects = resumption.journal.then((journal) => journal && !journal.wasMissing);
         const pin = pinKubernetesCluster(name, () => context, hasObjects);
+        const preview = summary(name, () => context);
         const extensions = [
             changeGuards(name, args, () => context),
             pin,
@@ -115,8 +120,11 @@ export class EtcdCluster extends pulumi.ComponentResource {
             dryRuns,
             resumption.creations,
             patches(name, () => context),
+            progress(name, () => context),
             preflight(name, () => context),
             resumption.updates,
+            falseConflicts(name, () => context),
+            preview,
             PROTECTION,
         ];
         const problems = isUnresolved(args) ? awaited.then((found) => found.problems) : undefined;
@@ -132,6 +140,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
                 isFirstUpdate(await context.history, journal?.wasMissing),
             ),
             applied: dryRuns.applied,
+            inPlace: secretData(() => context),
             secrets,
             hasMigrated: () => hasMigrated(context),
             leavesWorkingStore: () => leavesWorkingStore(context),
@@ -176,7 +185,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         });
         const applied = [pulumi.output(resumption.removeUndesired(statefulSet).then(() => statefulSet))];
         const restored = registerRestore(context, token, recovery, clients, { applied, backupPrepared });
-        const { rolledOut, version } = registerRollout(
+        const { rolledOut, version, losses } = registerRollout(
             context,
             { ...generated, ...members, statefulSet, clients },
             { applied, restorable, restored },
@@ -187,7 +196,11 @@ export class EtcdCluster extends pulumi.ComponentResource {
         registerDefragmentation(context, token, { rolledOut });
         registerReplacement(context, token, { rolledOut });
         registerMonitoring(context, expiries, { rolledOut, delivered });
-        const afterAll = children.finish(context, resumption.settled());
+        const pending = Promise.all([resumption.settled(), preview.announce({ losses, recovery })]);
+        const afterAll = children.finish(
+            context,
+            pending.then(() => Promise.all(delivered)),
+        );
 
         const outputs: Omit<EtcdCluster, keyof pulumi.ComponentResource> = {
             ...endpoints,

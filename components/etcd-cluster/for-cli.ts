@@ -8,6 +8,7 @@ export * from "./contract/reason-codes";
 export type * from "./contract/requests";
 export * from "./contract/restore-job";
 export * from "./contract/shared-constants";
+export * from "./contract/template-fields";
 export * from "./contract/version";
 export * from "./names";
 export type { PublishedSettings } from "./resources/rollout/published-settings";

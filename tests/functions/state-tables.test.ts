@@ -186,7 +186,7 @@ describe("the names that outlive a release", () => {
         assertPinned(
             captures(ALL_CODE, /\bevent_emit\w* (?:Normal|Warning) (\w+)/g),
             `Progress Waiting Failed Unprotected Restoring BackupProven BackupFailed DefragmentationFailed
-            SafetyBackup WritesStopped Plan`,
+            SafetyBackup WritesStopped Plan Count`,
         );
     });
 

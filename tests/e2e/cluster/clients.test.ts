@@ -48,7 +48,7 @@ describe("applications", () => {
 
 describe("an open watch", function () {
     this.bail(true);
-    const RESTARTS = /the members restart one at a time, to end the open watches of revoked access: (.*?)\. /;
+    const RESTARTS = /Ends the open watches of revoked access: (.*?)\. Restarts /;
     let stack: EtcdStack;
     let view: EtcdView;
 

@@ -28,7 +28,7 @@ describe("an update after a change with kubectl", () => {
             await stack.kubectl("set", "resources", `statefulset/${stack.name}`, "-c", "etcd", "--limits=memory=2Gi");
             await stack.configureAll({ replicas: 1, commonLabels: { team: "a" } });
             const { text, told } = await stack.preview();
-            assert.match(text, new RegExp(`from 3 to 1, and removes ${stack.name}-1, ${stack.name}-2\\.`));
+            assert.match(text, new RegExp(`Removes ${stack.name}-1 and ${stack.name}-2 without a backup`));
             assert.equal(told.filter((each) => each.includes("overwrites")).length, 1, text);
             assert.match(text, /overwrites changes to the StatefulSet .*: \S+\.resources\.limits\.memory\. /);
 

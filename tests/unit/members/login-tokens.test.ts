@@ -51,6 +51,7 @@ async function update(args: EtcdClusterArgs, { before, remembered }: Stack = {})
                 isFirst: Promise.resolve(!before),
                 applied: () => assert.fail("no object is read"),
                 secrets: Promise.resolve([]),
+                inPlace: async (_, args) => ({ args, opts: {} }),
                 hasMigrated: async () => false,
                 leavesWorkingStore: async () => false,
             }),

@@ -63,7 +63,7 @@ describe("the preflight checks", () => {
         const parent = new pulumi.ComponentResource("test:index:Parent", "parent", {}, { transformations: [note] });
         new EtcdCluster("etcd", { tls: "off", initialClusterToken: "token", ...args }, { parent, providers });
         await settled();
-        const { inputs } = registered.find(({ type }) => type.endsWith(`:${kind}`))!;
+        const { inputs } = registered.filter(({ type }) => type.endsWith(`:${kind}`)).at(-1)!;
         const run = async (oldInputs?: Inputs, newInputs = inputs) => {
             const all = (oldInputs ? hooks.beforeUpdate : hooks.beforeCreate) as pulumi.ResourceHook[];
             const hook = all.filter(({ name }) => !name.includes("-journal")).at(-1)!;

@@ -56,3 +56,14 @@ export function backupGate(options: Options, token: pulumi.Input<string>): k8s.b
     });
     return awaitedJob(options, "backup", names.backupGate, pod, { deadlineSeconds: DEADLINE_SECONDS });
 }
+
+/** Whether the gate will take a backup, for the preview. `backup_reason` in scripts/backup/gate.sh has the same rule, and decides. */
+export function needsBackup(
+    live: { replicas: number; image?: string },
+    desired: { replicas: number; image?: string; volumes?: string },
+): boolean {
+    return (
+        live.replicas > 0 &&
+        (desired.replicas < live.replicas || desired.volumes !== undefined || desired.image !== live.image)
+    );
+}

@@ -11,7 +11,7 @@ import { certificateSources } from "../../settings/options/tls-sources";
 import type { EtcdClientOutputs } from "../../settings/types/clients";
 import { derive, isUnresolved } from "../../util/unresolved";
 import type { Endpoints } from "../network/endpoints";
-import { allOf, type After, type AfterAll, type Context, type Stage } from "../shared/context";
+import { allOf, type After, type AfterAll, type Context, type SecretInputs } from "../shared/context";
 import { clientCertificate } from "../tls/cert-manager";
 import { registerSignedCertificate, type Certificates } from "../tls/generated-certificates";
 import type { Logins } from "./logins";
@@ -42,13 +42,13 @@ export interface Clients {
     outputs: (afterAll: AfterAll) => Record<string, EtcdClientOutputs>;
     /** Registers the applications' Secrets, whose users the rollout creates. `expiries` are those of their generated certificates. */
     registerSecrets: (after: After<"rolledOut">) => {
-        delivered: Stage;
+        delivered: Promise<pulumi.Resource>[];
         expiries: Record<string, pulumi.Output<string>>;
     };
 }
 
 export function registerClients(
-    { name, options, parent }: Context,
+    { name, options, parent, inPlace }: Context,
     { endpoint, endpoints }: Endpoints,
     certificates: Certificates | undefined,
 ): Clients {
@@ -68,7 +68,7 @@ export function registerClients(
     const userList = new k8s.core.v1.Secret(resourceName, list, { parent });
     const registerSecrets = (after: After<"rolledOut">) => {
         const opts = { parent, dependsOn: allOf(after) };
-        const delivered: pulumi.Resource[] = [];
+        const delivered: Promise<pulumi.Resource>[] = [];
         const expiries: Record<string, pulumi.Output<string>> = {};
         for (const [index, { client, logins }] of clients.entries()) {
             // An unknown namespace replaces the Secret, so it must not depend on the permissions without need.
@@ -89,7 +89,10 @@ export function registerClients(
                     { parent },
                 );
             const content = { ...login, endpoint, endpoints, ca: certificates?.ca, ...signed };
-            delivered.push(new k8s.core.v1.Secret(resource, clientSecret(options, client, namespace, content), opts));
+            const planned = inPlace(resource, clientSecret(options, client, namespace, content) as SecretInputs);
+            delivered.push(
+                planned.then((plan) => new k8s.core.v1.Secret(resource, plan.args, { ...opts, ...plan.opts })),
+            );
             if (signed) {
                 expiries[client.name] = signed.expiry;
             }

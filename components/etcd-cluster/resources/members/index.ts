@@ -5,6 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { jwtKeyName, ordinalsOf } from "../../names";
 import { resolved } from "../../settings/options";
 import type { EtcdAuthTokenType } from "../../settings/types/credentials";
+import { unknownOutput } from "../../util/sdk-internals";
 import type { Credentials } from "../credentials";
 import { registerTokenType } from "../credentials/login-tokens";
 import { jwtKeySecret, registerRootPasswordSecret } from "../credentials/secrets";
@@ -101,8 +102,11 @@ export function registerStatefulSet(
         podTemplate(plain, scriptsFor("member"), credentials.initialClusterToken, certificates?.ca, tokenType),
     );
     const owner = awaited.apply(async () => (await history).urn);
+    // The dry run of a replacement would report that the StatefulSet already exists.
+    const ownerFor = (isMigrating: boolean): pulumi.Output<string> =>
+        isMigrating && pulumi.runtime.isDryRun() ? unknownOutput() : owner;
     const register = (isMigrating: boolean, protection?: pulumi.ResourceOptions): k8s.apps.v1.StatefulSet =>
-        new k8s.apps.v1.StatefulSet(name, statefulSet(options, template, volumes, owner), {
+        new k8s.apps.v1.StatefulSet(name, statefulSet(options, template, volumes, ownerFor(isMigrating)), {
             parent,
             dependsOn: allOf(after),
             ...PERMANENT,

@@ -11,19 +11,19 @@ import { registerAccess } from "../shared/rbac";
 import { registerScripts } from "../shared/scripts";
 import { rolloutJob } from "./job";
 import { rolloutAccess } from "./rbac";
-import { registerAccessRecord } from "./revocation-warning";
+import { registerAccessRecord } from "./access-record";
 import { runningVersion } from "./running-version";
 
 /** What the other features have registered. */
 type Registered = GeneratedValues &
     Prerequisites & { statefulSet: pulumi.Output<k8s.apps.v1.StatefulSet>; clients: Clients };
 
-/** `version` is the etcd version that all members run once the Job has succeeded. */
+/** `version` is the etcd version that all members run once the Job has succeeded. `losses` is the access that it takes away. */
 export function registerRollout(
     context: Context,
     { credentials, recovery, request, volumes, statefulSet, clients }: Registered,
     after: After<"applied" | "restorable" | "restored">,
-): { rolledOut: Stage; version: pulumi.Output<string> } {
+): { rolledOut: Stage; version: pulumi.Output<string>; losses: Promise<string[]> } {
     const { name, options, parent } = context;
     const generation = statefulSet.apply(({ metadata }) =>
         pulumi
@@ -46,8 +46,12 @@ export function registerRollout(
         parent,
         dependsOn: [...allOf(after), ...clients.userList, ...own],
     });
-    registerAccessRecord(context, { users: clients.logins?.users ?? [], rotation: credentials.rotation }, job);
-    return { rolledOut: [job], version: runningVersion(context, job) };
+    const losses = registerAccessRecord(
+        context,
+        { users: clients.logins?.users ?? [], rotation: credentials.rotation },
+        job,
+    );
+    return { rolledOut: [job], version: runningVersion(context, job), losses };
 }
 
 function generationToRollOut(current: number | undefined, stamped: string | undefined): pulumi.Output<number> {

@@ -1,6 +1,8 @@
+import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { Options } from "../../settings/options";
+import type { Metadata } from "./metadata";
 
 /** The component's inputs. They are stored in state, so their names and values must not change. */
 export type Recorded = Record<string, unknown>;
@@ -25,6 +27,14 @@ export type Applied = <T extends pulumi.CustomResource>(resource: T) => pulumi.O
  */
 export type AfterAll = (value: pulumi.Input<string>) => pulumi.Output<string>;
 
+export type SecretInputs = k8s.core.v1.SecretArgs & { metadata: Metadata };
+
+/** The inputs and options with which a change to the Secret's data does not replace it. */
+export type InPlace = (
+    resource: string,
+    args: SecretInputs,
+) => Promise<{ args: SecretInputs; opts: pulumi.CustomResourceOptions }>;
+
 /** What every feature needs in order to register its resources. */
 export interface Context {
     /** The component's Pulumi name, which prefixes resource names. Kubernetes objects are named after `options.name`. */
@@ -35,6 +45,7 @@ export interface Context {
     /** Whether the stack has never had a cluster, and so gets the defaults of a new stack. */
     isFirst: Promise<boolean>;
     applied: Applied;
+    inPlace: InPlace;
     /** The strings that came from secret Outputs, to keep them out of messages. */
     secrets: Promise<string[]>;
     /** Whether the live StatefulSet already has the volumes that `confirmStorageMigration` names. */

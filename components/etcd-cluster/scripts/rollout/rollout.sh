@@ -76,12 +76,29 @@ main() {
     changed=$(clock_now)
     until step; do
         event_report_status
+        report_count
         if made_progress; then changed=$(clock_now); fi
         if clock_elapsed "$changed" "$NO_PROGRESS_SECONDS"; then abort_with "$(abort_timeout_message)"; fi
         sleep 1
     done
     event_report_status
+    report_count
     file_read "$STATE_DIR/status" >"$TERMINATION_LOG" || true
+}
+
+# report_count: counts the Ready members that need no restart, in an event that `pulumi up` shows.
+report_count() {
+    local i due count=0
+    if [ "$STS_REPLICAS" -eq 0 ]; then return 0; fi
+    due=$(
+        pods_outdated
+        revocation_members_due
+        volumes_remaining
+    )
+    for i in $(pod_ordinals "$STS_REPLICAS"); do
+        if pods_is_ready "$i" && ! printf '%s\n' "$due" | grep -qx "$i"; then count=$((count + 1)); fi
+    done
+    event_emit_once Normal Count "$count of $STS_REPLICAS members are Ready and up to date"
 }
 
 # made_progress: whether a pod of the newest revision is Ready for the first time, a member has restarted after a revocation, or the

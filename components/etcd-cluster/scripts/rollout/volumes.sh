@@ -33,6 +33,11 @@ volumes_outdated() {
         END { printf "%s", (ordinals["yes"] != "" ? ordinals["yes"] : ordinals["no"]) }' "$STATE_DIR/outdated-pvcs"
 }
 
+# volumes_remaining: prints the ordinals of all outdated PVCs. It prints nothing before volumes_read has run.
+volumes_remaining() {
+    if [ -e "$STATE_DIR/outdated-pvcs" ]; then cut -d ' ' -f 1 "$STATE_DIR/outdated-pvcs"; fi
+}
+
 # volumes_release ORDINAL: deletes that member's PVC if it is outdated. Kubernetes keeps it until the pod has stopped. Call it only
 # while all other members are healthy.
 volumes_release() {

@@ -8,10 +8,10 @@ import { isUnknownInUpdate } from "../../util/awaiting";
 import { dependencyOn } from "../../util/sdk-internals";
 import type { Extension } from "./extension";
 
-/** Call `finish` after all other resources are registered. The last resource also waits for `pending`. */
+/** Call `finish` after all other resources are registered. The last resource also waits for `pending`, and for the resources that it yields. */
 export function trackChildren(
     name: string,
-): Extension & { finish(context: Context, pending: Promise<void>): AfterAll } {
+): Extension & { finish(context: Context, pending: Promise<pulumi.Resource[]>): AfterAll } {
     const all: pulumi.Resource[] = [];
     let found: (clusterState: pulumi.Resource) => void;
     const clusterState = new Promise<pulumi.Resource>((resolve) => (found = resolve));
@@ -31,7 +31,7 @@ export function trackChildren(
             // The StatefulSet may wait for joinExisting too, so the children are listed only once that is known.
             const register = (opts: pulumi.ResourceOptions) => {
                 const others = [...all];
-                const dependsOn = pending.then(() => others);
+                const dependsOn = pending.then((late) => [...others, ...late]);
                 return registerLast(context, { ...opts, dependsOn });
             };
             const last = dependencyOn(protectedDuringJoin(context.options, register));

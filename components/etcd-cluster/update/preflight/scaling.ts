@@ -1,6 +1,5 @@
 /** Guards an update of the StatefulSet's size. Pulumi's preview compares it with the state, and does not see a `kubectl scale`. */
 import type { V1Pod, V1StatefulSet } from "@kubernetes/client-node";
-import * as pulumi from "@pulumi/pulumi";
 
 import { ordinalsOf } from "../../names";
 import { membersOf, tryRequest, type ApiServer } from "../api/api-server";
@@ -25,7 +24,7 @@ const isReady = ({ metadata, status }: V1Pod): boolean =>
     !metadata?.deletionTimestamp &&
     (status?.conditions ?? []).some((each) => each.type === "Ready" && each.status === "True");
 
-/** Refuses a change of size that the preview does not show, or that would end the quorum. Names the members that leave. */
+/** Refuses a change of size that the preview does not show, or that would end the quorum. */
 export async function checkScaling(api: ApiServer, resize: Resize): Promise<void> {
     const { name, namespace, recorded, desired } = resize;
     const set = await tryRequest(api.apps.readNamespacedStatefulSet({ name, namespace }));
@@ -37,11 +36,8 @@ export async function checkScaling(api: ApiServer, resize: Resize): Promise<void
         throw new Error(scaledOutsideError(api, resize, live));
     }
     if (live > desired) {
-        const pods = ordinalsOf(live).map((ordinal) => `${name}-${ordinal}`);
-        await refuseLossOfQuorum(api, resize, pods.slice(0, desired));
-        await pulumi.log.info(
-            `this update scales ${name} from ${live} to ${desired}, and removes ${pods.slice(desired).join(", ")}. The PVCs are kept.`,
-        );
+        const remaining = ordinalsOf(desired).map((ordinal) => `${name}-${ordinal}`);
+        await refuseLossOfQuorum(api, resize, remaining);
     }
 }
 

@@ -1,4 +1,4 @@
-/** Announces in the preview that the rollout will restart the members because access is taken away; see scripts/rollout/revocation.sh. */
+/** Finds in a preview the access that is taken away, for which the rollout will restart the members; see scripts/rollout/revocation.sh. */
 import * as pulumi from "@pulumi/pulumi";
 
 import { resolved } from "../../settings/options";
@@ -20,30 +20,31 @@ type DesiredAccess = { [Key in keyof Omit<Access, "users">]: pulumi.Input<Access
     users: pulumi.Output<string>[];
 };
 
-/** The record follows the Job, so the preview after a failed update still compares with the access that was last applied in full. */
+/**
+ * Returns the losses. The record follows the Job, so the preview after a failed update still compares with the access that was last
+ * applied in full.
+ */
 export function registerAccessRecord(
     { name, options, parent }: Context,
     { users, rotation }: Pick<DesiredAccess, "users" | "rotation">,
     job: pulumi.Resource,
-): void {
+): Promise<string[]> {
     const clients = resolved(options, ["clients"], (plain) =>
         plain.clients.map((client) => ({ name: client.name, admin: client.admin, grants: client.grants })),
     );
     const auth = resolved(options, ["auth"], (plain) => plain.auth);
     const desired: DesiredAccess = { auth, users, clients, rotation };
-    const warn = resourceHook(`${name}-revocation`, async ({ oldInputs }) => {
-        // In an update, the hook runs after the restarts.
-        const applied = pulumi.runtime.isDryRun() ? await known<Access>(oldInputs?.input) : undefined;
-        const losses = applied ? await listLosses(applied, desired) : [];
-        if (losses.length > 0) {
-            await pulumi.log.warn(warningOf(losses, options.replicas), parent);
-        }
+    let losses: string[] = [];
+    const compare = resourceHook(`${name}-revocation`, async ({ oldInputs }) => {
+        const applied = await known<Access>(oldInputs?.input);
+        losses = applied ? await listLosses(applied, desired) : [];
     });
-    new pulumi.Stash(
+    const record = new pulumi.Stash(
         `${name}-access`,
         { input: desired },
-        { parent, dependsOn: [job], hooks: { beforeUpdate: [warn] } },
+        { parent, dependsOn: [job], hooks: { beforeUpdate: [compare] } },
     );
+    return known(record.urn).then(() => losses);
 }
 
 /** A user name or a fingerprint is unknown only if it is new. */
@@ -64,9 +65,4 @@ export async function listLosses(applied: Access, desired: DesiredAccess): Promi
             : []),
         ...(isRotated ? ["the root password changes"] : []),
     ];
-}
-
-function warningOf(losses: string[], replicas: number): string {
-    const outage = replicas < 3 ? " With fewer than three members, each restart interrupts service." : "";
-    return `the members restart one at a time, to end the open watches of revoked access: ${losses.join("; ")}.${outage} See docs/clients.md, 'Take access away'.`;
 }

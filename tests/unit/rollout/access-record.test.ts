@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { listLosses, type Access } from "../../../components/etcd-cluster/resources/rollout/revocation-warning";
+import { listLosses, type Access } from "../../../components/etcd-cluster/resources/rollout/access-record";
 import { unknownOutput } from "../../../components/etcd-cluster/util/sdk-internals";
 
 type Desired = Parameters<typeof listLosses>[1];
