@@ -81,6 +81,7 @@ describe("the preview's statement", () => {
 
 describe("the members that a preview expects to restart", () => {
     const template = (image: string, defaults = {}): V1PodTemplateSpec => ({
+        metadata: { labels: { "app.kubernetes.io/version": image } },
         spec: { containers: [{ name: "etcd", image }], ...defaults },
     });
     const live = (image: string): V1PodTemplateSpec => template(image, { dnsPolicy: "ClusterFirst" });

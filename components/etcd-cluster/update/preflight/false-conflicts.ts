@@ -3,7 +3,7 @@
  * creation failed: already exists". It skips the dry run of an object with an unknown input. So a preview makes one input unknown, but
  * only of an object that is replaced anyway: any other would show as a change.
  */
-import type { KubernetesObject, V1ConfigMap, V1Job } from "@kubernetes/client-node";
+import type { KubernetesObject, V1ConfigMap, V1Job, V1JobSpec } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 import { createHash } from "crypto";
 import { isDeepStrictEqual } from "util";
@@ -36,18 +36,17 @@ export function falseConflicts(name: string, context: () => Context): Extension 
         return (await rejectionOf(api.objects.create(desired, undefined, "All")))?.reason === "AlreadyExists";
     };
     const forJob = (props: pulumi.Inputs): pulumi.Inputs => {
-        const annotation = async (): Promise<pulumi.Input<string>> => {
-            const template = (await known<V1Job["spec"]>(props.spec))?.template;
-            const hash = template && createHash("sha256").update(JSON.stringify(template)).digest("hex").slice(0, 8);
-            const isUnknown = !hash || (await conflicts<V1Job>(props, (live) => isJobReplaced(live, hash)));
-            return isUnknown ? unknownOutput() : hash;
+        const { metadata, spec } = props;
+        const hash = known<V1JobSpec>(spec).then((plain) => (plain ? hashOf(plain) : unknownOutput()));
+        const isReplaced = conflicts<V1Job>(props, (live, job) => isJobReplaced(live, hashOf(job.spec!)));
+        // The provider reads no annotation if one is unknown, and would miss `replaceUnready`.
+        const backoffLimit = isReplaced.then((yes) => (yes ? unknownOutput() : spec.backoffLimit));
+        const annotations = withField(metadata.annotations, TEMPLATE_HASH, hash);
+        return {
+            ...props,
+            metadata: { ...metadata, annotations },
+            spec: withField(spec, "backoffLimit", backoffLimit),
         };
-        const added = { [TEMPLATE_HASH]: pulumi.output(annotation()) };
-        const { metadata } = props;
-        const annotations = isOutputOrPromise(metadata.annotations)
-            ? pulumi.output(metadata.annotations).apply((own) => ({ ...own, ...added }))
-            : { ...metadata.annotations, ...added };
-        return { ...props, metadata: { ...metadata, annotations } };
     };
     const forData = (props: pulumi.Inputs): pulumi.Inputs => {
         const isUnknown = pulumi.output(conflicts(props, isDataReplaced));
@@ -67,6 +66,15 @@ export function falseConflicts(name: string, context: () => Context): Extension 
         },
     };
 }
+
+const hashOf = ({ template }: V1JobSpec): string =>
+    createHash("sha256").update(JSON.stringify(template)).digest("hex").slice(0, 8);
+
+/** An unknown value must not make the other fields of a plain object unknown. */
+const withField = (object: object | undefined, key: string, value: unknown): object =>
+    isOutputOrPromise(object)
+        ? pulumi.output(object).apply((plain) => ({ ...plain, [key]: value }))
+        : { ...object, [key]: value };
 
 /** A Job of an earlier version has no hash. It gets one, so it changes in any case. */
 export function isJobReplaced({ metadata, status }: V1Job, hash: string): boolean {

@@ -58,12 +58,19 @@ export function findOutdated(
     const isLive = revisions !== undefined && defaulted !== undefined;
     const desired = isLive ? defaulted : change?.desired;
     const running = isLive ? revisions.running : ordinalsOf(size).map(() => change?.recorded);
-    const differences = running.map((template) => differingFields(template, desired));
     const to = etcdImageOf(desired);
     const from = running.map(etcdImageOf).find((image) => image !== to);
+    // A new image explains the new version label.
+    const comparable = (template?: V1PodTemplateSpec): V1PodTemplateSpec | undefined =>
+        template && from !== undefined ? withoutVersionLabel(template) : template;
+    const differences = running.map((template) => differingFields(comparable(template), comparable(desired)));
     return {
         outdated: differences.filter((fields) => fields.length > 0).length,
         fields: [...new Set(differences.flat())],
         image: from !== undefined && to !== undefined ? { from, to } : undefined,
     };
+}
+
+function withoutVersionLabel({ metadata, spec }: V1PodTemplateSpec): V1PodTemplateSpec {
+    return { metadata: { ...metadata, labels: { ...metadata?.labels, "app.kubernetes.io/version": "" } }, spec };
 }
