@@ -2,6 +2,7 @@
 import { Command, Option } from "commander";
 
 import { refuseInvalidUtf8 } from "./command-line";
+import { addAccess } from "./features/access/command";
 import { addBackup } from "./features/backup/command";
 import { addCheck } from "./features/check/command";
 import { addCompletion } from "./features/completion/command";
@@ -51,6 +52,7 @@ export function createProgram(): Command {
     addStatus(program);
     addDoctor(program);
     addUsage(program);
+    addAccess(program);
     addReport(program);
     addEtcdctl(program);
     addConnect(program);

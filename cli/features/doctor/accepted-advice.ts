@@ -14,14 +14,15 @@ import { planRecovery } from "../recover/plan";
 import { planRestart } from "../restart/plan";
 import { checkRestore } from "../restore/plan";
 
-export function advise(view: View, warnings: CoreV1Event[], now = new Date()): Finding[] {
+/** `lockouts` come after the faults of the cluster, and before its risks. */
+export function advise(view: View, warnings: CoreV1Event[], now = new Date(), lockouts: Finding[] = []): Finding[] {
     const findRefusal = refusals(view);
     const withoutRefusedLines = (finding: Finding): Finding => {
         const lines = finding.advice?.split("\n").filter((line) => !findRefusal(line));
         return { ...finding, advice: lines?.join("\n") };
     };
     const blocking = faults(view, warnings, now).map(withoutRefusedLines);
-    const all = [...blocking, ...risks(view, warnings, now).map(withoutRefusedLines)];
+    const all = [...blocking, ...lockouts, ...risks(view, warnings, now).map(withoutRefusedLines)];
     // Missing templates are only a risk, until they block the restore that a fault needs.
     const templates = all.find(({ id }) => id === "templates-missing");
     const first = blocking

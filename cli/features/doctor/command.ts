@@ -22,13 +22,14 @@ import { EXIT } from "../../terminal/errors";
 import { print, type OutputOptions } from "../../terminal/output";
 import { advise } from "./accepted-advice";
 import { readOpenItems } from "./checklist";
+import { checkClients } from "./locked-out";
 import { readRejectedClients, type Note } from "./rejected-clients";
 
 export function addDoctor(program: Command): void {
     add(
         program,
         "doctor",
-        "Says what is wrong, whether the data is safe, and what to run next. For a healthy cluster, it lists the open items of the production checklist. It notes what slowed the members down, and the clients that etcd rejected, in the last minutes. It changes nothing.",
+        "Says what is wrong, whether the data is safe, and what to run next. It tries each client's login. For a healthy cluster, it lists the open items of the production checklist. It notes what slowed the members down, and the clients that etcd rejected, in the last minutes. It changes nothing.",
         ["doctor"],
         doctor,
     );
@@ -36,8 +37,10 @@ export function addDoctor(program: Command): void {
 
 export async function doctor(cluster: Cluster, options: OutputOptions): Promise<number> {
     const [view, warnings] = await Promise.all([readViewOfAnyVersion(cluster), readWarnings(cluster)]);
-    const [archive, notes] = await Promise.all([readArchive(view), readRejectedClients(view)]);
-    const findings = advise({ ...(await fetchHashes(view)), archive }, warnings).map((finding) => ({
+    const [archive, clients] = await Promise.all([readArchive(view), checkClients(view)]);
+    const notes = [...clients.notes, ...(await readRejectedClients(view, clients.logins))];
+    const observed = { ...(await fetchHashes(view)), archive };
+    const findings = advise(observed, warnings, new Date(), clients.findings).map((finding) => ({
         ...finding,
         problem: cluster.adapt(finding.problem),
         advice: finding.advice && cluster.adapt(finding.advice),

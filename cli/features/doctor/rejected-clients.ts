@@ -11,13 +11,16 @@ import { parseRejections, type Cause, type Rejection } from "./rejection-log";
 
 export interface Note {
     /** A stable name, on which programs rely. */
-    id: Cause | "more-clients" | "log-unreadable";
+    id: Cause | "more-clients" | "log-unreadable" | "logins-unchecked";
     text: string;
     address?: string;
     user?: string;
     /** The number of rejected attempts. */
     count?: number;
 }
+
+/** Whether the login in a user's Secret has just worked. A finding reports one that has not. */
+export type KnownLogins = Map<string, boolean>;
 
 const MINUTE = 60_000;
 const RECENT_MINUTES = 15;
@@ -40,7 +43,10 @@ const EXPLANATIONS: Record<Cause, string> = {
         "the user or the password is wrong. etcd does not log the address. Use the current login in its Secret.",
 };
 
-export async function readRejectedClients(view: View): Promise<Note[]> {
+const WORKS_NOW =
+    "the login in its Secret works now. The failures may be from before a repair, or from the doctor's own attempts. If they continue, make the application read its Secret again.";
+
+export async function readRejectedClients(view: View, logins: KnownLogins = new Map()): Promise<Note[]> {
     const flags = [
         `--container=${CONTAINER}`,
         `--since=${RECENT_MINUTES + SECRET_DELAY_MINUTES}m`,
@@ -55,7 +61,7 @@ export async function readRejectedClients(view: View): Promise<Note[]> {
                 ...(await view.cluster.kubectl.run(["logs", name, ...flags], { seconds: 10 })),
             })),
     );
-    const notes = rejectionNotes(view, logs.map(({ stdout }) => stdout).join("\n"));
+    const notes = rejectionNotes(view, logs.map(({ stdout }) => stdout).join("\n"), logins);
     const failed = logs.find(({ status }) => status !== 0);
     if (failed) {
         const reason = printable(extractError(failed.stderr));
@@ -68,7 +74,7 @@ export async function readRejectedClients(view: View): Promise<Note[]> {
 }
 
 /** One note for each client and cause, the most recent first. */
-function rejectionNotes(view: View, log: string): Note[] {
+function rejectionNotes(view: View, log: string, logins: KnownLogins): Note[] {
     const now = 1000 * (clusterTime(view) ?? 0);
     // A restart may have changed what the members accept, and the address of the previous pod is no longer known as ours.
     const starts = view.members.map((member) => +new Date(etcdContainerStatus(member)?.state?.running?.startedAt ?? 0));
@@ -77,6 +83,7 @@ function rejectionNotes(view: View, log: string): Note[] {
     const rejections = parseRejections(log)
         .filter(({ time, user }) => time >= since && (user !== "root" || time > ownLoginsUntil))
         .filter((rejection) => !isFromOwnPod(view, rejection))
+        .filter(({ user }) => logins.get(user ?? "") !== false)
         .sort((a, b) => b.time - a.time);
     const clients = new Map<string, Rejection & { count: number }>();
     for (const rejection of rejections) {
@@ -84,7 +91,7 @@ function rejectionNotes(view: View, log: string): Note[] {
         const client = clients.get(key) ?? { ...rejection, count: 0 };
         clients.set(key, { ...client, count: client.count + 1 });
     }
-    const notes = [...clients.values()].slice(0, MAX_CLIENTS).map((client) => noteOf(client, now));
+    const notes = [...clients.values()].slice(0, MAX_CLIENTS).map((client) => noteOf(client, now, logins));
     if (clients.size > MAX_CLIENTS) {
         notes.push({
             id: "more-clients",
@@ -94,11 +101,13 @@ function rejectionNotes(view: View, log: string): Note[] {
     return notes;
 }
 
-function noteOf({ cause, time, address, user: given, count }: Rejection & { count: number }, now: number): Note {
+function noteOf(rejection: Rejection & { count: number }, now: number, logins: KnownLogins): Note {
+    const { cause, time, address, user: given, count } = rejection;
     const user = given && printable(given.slice(0, MAX_USER_LENGTH));
     const client = address ? `The client at ${address}` : `A login as ${JSON.stringify(user)}`;
     const when = `${count === 1 ? "once," : `${count} times, most recently`} ${formatAge((now - time) / 1000)} ago`;
-    return { id: cause, address, user, count, text: `${client} failed ${when}: ${EXPLANATIONS[cause]}` };
+    const explanation = logins.get(given ?? "") ? WORKS_NOW : EXPLANATIONS[cause];
+    return { id: cause, address, user, count, text: `${client} failed ${when}: ${explanation}` };
 }
 
 /** A finished pod keeps its address in its status, although another pod may have it by now. */

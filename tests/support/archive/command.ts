@@ -8,7 +8,7 @@ import * as path from "path";
 import { pipeline } from "stream";
 
 import { CONTRACT_VERSION } from "../../../components/etcd-cluster/contract/version";
-import { namesOf, quoted } from "../../../components/etcd-cluster/for-cli";
+import { namesOf, quoted, type ClusterState } from "../../../components/etcd-cluster/for-cli";
 import { CHECKOUT } from "../../../tools/support/paths";
 import type { Outcome } from "../../../tools/support/run";
 import { SCRIPTS } from "../../../tools/support/scripts";
@@ -41,8 +41,15 @@ export class CommandLine {
     /** The pod that answers the queries. Without it, the cluster has no backups. */
     archiver?: Pod;
     quotaBytes = 2e9;
+    /** All pods lead to the first member. */
+    replicas = 1;
+    /** Further keys of the cluster-state ConfigMap. */
+    state: ClusterState = {};
+    /** Shell code that answers a read of Secrets. */
+    readSecrets = "exit 1";
     private readonly stubs: string;
     private clusterId?: string;
+    private port = 0;
 
     constructor(private readonly members: Members) {
         this.directory = fs.mkdtempSync(path.join(members.directory, "user-"));
@@ -52,7 +59,8 @@ export class CommandLine {
     /** Runs the command with those words, as a shell reads them. */
     async run(words: string, { atPrompt, setup = ":" }: RunOptions = {}): Promise<Outcome> {
         const forward = await this.forward();
-        await this.stubKubectl((forward.address() as net.AddressInfo).port);
+        this.port = (forward.address() as net.AddressInfo).port;
+        await this.refresh();
         const line = `${setup}; exec "$0" "$1" -n infra --name db ${words}`;
         const env = { ...process.env, PATH: `${this.stubs}:${process.env.PATH}` };
         const child = spawn("/bin/sh", ["-c", line, process.execPath, COMMAND], { cwd: this.directory, env });
@@ -87,25 +95,32 @@ export class CommandLine {
         return server;
     }
 
-    private async stubKubectl(port: number): Promise<void> {
+    /** Writes the stub of kubectl. Call it at a prompt to show the running command a change. */
+    async refresh(): Promise<void> {
         this.clusterId ??= BigInt((await this.members.call("maintenance/status")).header.cluster_id).toString(16);
         const env = [{ name: "ETCD_QUOTA_BACKEND_BYTES", value: String(this.quotaBytes) }];
         const template = { metadata: { annotations: OWN_VERSION }, spec: { containers: [{ name: "etcd", env }] } };
         const items = [
-            { kind: "StatefulSet", metadata: { name: "db" }, spec: { replicas: 1, template } },
-            { kind: "ConfigMap", metadata: { name: namesOf("db").clusterState }, data: { formed: this.clusterId } },
-            runningPod("db-0", "etcd"),
+            { kind: "StatefulSet", metadata: { name: "db" }, spec: { replicas: this.replicas, template } },
+            {
+                kind: "ConfigMap",
+                metadata: { name: namesOf("db").clusterState },
+                data: { formed: this.clusterId, ...this.state },
+            },
+            ...Array.from({ length: this.replicas }, (_, ordinal) => runningPod(`db-${ordinal}`, "etcd")),
             ...(this.archiver ? [runningPod("db-archiver", "archive")] : []),
         ];
         const variables = Object.entries(this.archiver?.env ?? {}).map(([name, value]) => quoted(`${name}=${value}`));
         const script = `#!/bin/sh
             case $* in
                 *'config view'*) echo '{}' ;;
-                *port-forward*) echo 'Forwarding from 127.0.0.1:${port} -> 2379'; exec sleep 600 ;;
+                *port-forward*) echo 'Forwarding from 127.0.0.1:${this.port} -> 2379'; exec sleep 600 ;;
                 *archiver.sh*)
                     until [ "$1" = /scripts/backup/archiver.sh ]; do shift; done
                     shift
                     exec env -i ${variables.join(" ")} sh ${SCRIPTS}/backup/archiver.sh "$@" ;;
+                *'get --filename=-'*) ${this.readSecrets} ;;
+                *'get events'*) echo '{"items":[]}' ;;
                 *local-login*) echo 2379; cat ${this.members.passwordFile} ;;
                 *report.sh*) printf '%s\\n' 'version ${CONTRACT_VERSION}' 'time 1' 'hasQuorum yes' ;;
                 *membership.sh*) ;;

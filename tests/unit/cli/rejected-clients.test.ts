@@ -6,7 +6,7 @@ import * as path from "path";
 import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl, Outcome } from "../../../cli/cluster/kubectl";
 import type { View } from "../../../cli/cluster/view";
-import { readRejectedClients } from "../../../cli/features/doctor/rejected-clients";
+import { readRejectedClients, type KnownLogins } from "../../../cli/features/doctor/rejected-clients";
 import type { LogCode } from "../../../components/etcd-cluster/for-cli";
 import { LEADERLESS, member, silent, view } from "../../support/unit/cli-view";
 
@@ -24,14 +24,14 @@ const scriptLine = (seconds: number, code: LogCode) =>
     `${ago(seconds).replace(".000", "")} db-1: text (log-code: ${code})`;
 
 /** `logs` has the lines of each member, or kubectl's failure. */
-function notesOf(logs: (string[] | Outcome)[], more: Partial<View> = {}) {
+function notesOf(logs: (string[] | Outcome)[], more: Partial<View> = {}, logins?: KnownLogins) {
     const run: Kubectl["run"] = async ([, pod]) => {
         const log = logs[Number(pod!.at(-1))]!;
         return Array.isArray(log) ? { status: 0, stdout: log.join("\n"), stderr: "" } : log;
     };
     const cluster = new Cluster("db", "infra", { run } as Kubectl);
     const members = logs.map((_, ordinal) => member(ordinal));
-    return readRejectedClients(view(members, { cluster, ...more }));
+    return readRejectedClients(view(members, { cluster, ...more }), logins);
 }
 
 const clientsOf = async (lines: string[], more?: Partial<View>) =>
@@ -106,6 +106,14 @@ describe("the doctor's notes on rejected clients", () => {
         assert.match(note!.text, /^A login as "a\\"\?\[2J\?\?\{/);
         assert.equal(note!.user!.length, 64);
         assert.deepEqual(await clientsOf([handshake(1, "not an address:1")]), []);
+    });
+
+    it("never advise a Secret that fails, and say if a Secret works again", async () => {
+        const logins = new Map(Object.entries({ broken: false, repaired: true }));
+        const notes = await notesOf([[login(1, "broken"), login(2, "repaired"), login(3, "other")]], {}, logins);
+        assert.equal(notes.length, 2);
+        assert.match(notes[0]!.text, /"repaired" .*the login in its Secret works now/);
+        assert.match(notes[1]!.text, /"other" .*Use the current login in its Secret/);
     });
 
     it("list ten clients, and count the rest", async () => {
