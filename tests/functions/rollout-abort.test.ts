@@ -86,6 +86,12 @@ describe("the rollout's main loop", () => {
         assert.deepEqual(runMain("false").steps, 11);
     });
 
+    it("does not give up because many permissions took long to apply", () => {
+        const applied = 'now_is=$((now_is + 700)); echo "logins hash a-1" >"$STATE_DIR/cluster-state.$$"';
+        const { status, steps } = runMain(`if [ "$n" -eq 2 ]; then ${applied}; fi; [ "$n" -eq 4 ]`);
+        assert.deepEqual([status, steps], [0, 4]);
+    });
+
     it("resets its timeout on progress and on nothing else", () => {
         const progressing = runMain(`${pods("0 u$((n / 9)) new True yes")}\n[ "$n" -eq 60 ]`);
         assert.deepEqual([progressing.status, progressing.steps], [0, 60]);

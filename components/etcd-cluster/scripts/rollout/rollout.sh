@@ -101,12 +101,14 @@ report_count() {
     event_emit_once Normal Count "$count of $STS_REPLICAS members are Ready and up to date"
 }
 
-# made_progress: whether a pod of the newest revision is Ready for the first time, a member has restarted after a revocation, or the
-# replica count has a new value. A pod that flaps, or is recreated without becoming Ready, is not progress.
+# made_progress: whether a pod of the newest revision is Ready for the first time, a member has restarted after a revocation, the
+# client users were applied, which takes minutes for thousands of rules, or the replica count has a new value. A pod that flaps, or is
+# recreated without becoming Ready, is not progress.
 made_progress() {
     local line result=1
     {
         echo "replicas $STS_REPLICAS"
+        echo "logins $(cluster_state_get logins 2>/dev/null)"
         pods_updated_uids | sed 's/^/pod /'
         echo "due $(revocation_members_due | wc -l)"
     } >"$SCRATCH_DIR/good"
