@@ -268,6 +268,7 @@ describe("Outputs as arguments", function () {
             "etcd-backup-metrics",
             "etcd-backup-survey",
             "etcd-before-change",
+            "etcd-replay-template",
             "etcd-restore-template",
             "etcd-safety-template",
         ]);
