@@ -55,13 +55,14 @@ export function falseConflicts(name: string, context: () => Context): Extension 
     return {
         forChild: ({ opts }) => opts,
         inputsForChild: ({ type, name: child, props, opts }) => {
-            if (!hasEngine() || !child.startsWith(`${name}-`) || !props.metadata?.name) {
+            if (!hasEngine() || !child.startsWith(`${name}-`) || props.metadata?.name === undefined) {
                 return props;
             }
             if (type.endsWith(":Job")) {
                 return forJob(props);
             }
-            const hasData = /:(ConfigMap|Secret)$/.test(type) && props.data && !opts.ignoreChanges?.includes("data");
+            const hasData =
+                /:(ConfigMap|Secret)$/.test(type) && props.data !== undefined && !opts.ignoreChanges?.includes("data");
             return hasData && pulumi.runtime.isDryRun() ? forData(props) : props;
         },
     };

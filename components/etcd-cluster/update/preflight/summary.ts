@@ -58,7 +58,7 @@ export function summary(
         },
         announce: async ({ losses, recovery }) => {
             const lost = await losses;
-            if (pulumi.runtime.isDryRun() && (steps.statefulSet ?? steps.hasRollout)) {
+            if (pulumi.runtime.isDryRun() && (steps.statefulSet !== undefined || steps.hasRollout)) {
                 const effect = await predict(context(), steps, lost, recovery);
                 await pulumi.log.info(redacted(statementOf(effect), await context().secrets), context().parent);
             }
