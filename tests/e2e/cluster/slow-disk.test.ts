@@ -32,6 +32,6 @@ describe("a slow disk", () => {
                 tracer.kill();
             }
             await diagnosed(stack, undefined);
-            assert.match(await cliOk(stack, "doctor"), /The disk of .* was slow at times/);
+            assert.match(await cliOk(stack, "doctor"), /is healthy[^]*The disk of \S+ was slow (just now|at times)/);
         }));
 });
