@@ -110,7 +110,7 @@ async function fetchSnapshot({ found, listed }: Choice): Promise<void> {
 
 /** prepare.sh restores the file while it is hashed. */
 function download(backup: Backup): Promise<void> {
-    progress(`downloading backup ${backup.name} (${backup.sizes[1]!} bytes)`);
+    progress(`downloading backup ${backup.name}`);
     return withDownload(backup, async (file) => {
         fs.renameSync(file, workPath("snapshot.db"));
         const { revision } = (await fetchManifest(backup))!;

@@ -5,7 +5,7 @@ import * as path from "path";
 import { pipeline } from "stream/promises";
 
 import type { Backup } from "../catalogue/names";
-import { call, clusterName } from "../store/client";
+import { call, clusterName, reporting } from "../store/client";
 import { inDirectory } from "../store/scripts";
 import { StoreError } from "../store/wire";
 import { fetchManifest } from "./usable";
@@ -25,9 +25,19 @@ export const withDownload = <T>(backup: Backup, work: (file: string) => Promise<
             throw new StoreError("manifest", `the manifest of ${backup.name} is missing, or has no SHA-256`);
         }
         const file = path.join(backup.cluster ? "" : clusterName(), backup.files[1]!);
-        await call("fetch", { file, key: String(keyFingerprint ?? ""), directory });
+        const fetching = call("fetch", { file, key: String(keyFingerprint ?? ""), directory });
+        await reporting(() => describeDownload(directory, backup.sizes[1]!), fetching);
         return work(path.join(directory, "snapshot.db"));
     });
+
+/** rclone may write the parts of a file in any order, so this counts the blocks that have content. */
+function describeDownload(directory: string, totalBytes: number): string {
+    const sizes = fs.readdirSync(directory).map((name) => {
+        const { size = 0, blocks = 0 } = fs.statSync(path.join(directory, name), { throwIfNoEntry: false }) ?? {};
+        return Math.min(size, 512 * blocks, totalBytes);
+    });
+    return `downloading: ${Math.floor(Math.max(0, ...sizes) / 1e6)} of ${Math.ceil(totalBytes / 1e6)} MB`;
+}
 
 export async function checkHash(backup: Backup, file: string): Promise<void> {
     const hash = createHash("sha256");

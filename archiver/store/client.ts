@@ -30,17 +30,19 @@ export const clusterName = (): string => variable(currentStore() === "own" ? "SE
 const PATIENCE = 10 * SECOND;
 let reportWait: ((text: string) => void) | undefined;
 
-/** From now on, `report` is called every ten seconds while a listing or a small download has not ended. */
+/** From now on, `report` is called every ten seconds while a listing or a download has not ended. */
 export function reportWaits(report: (text: string) => void): void {
     reportWait = report;
 }
 
-function reportingWait<T>(request: string, answer: Promise<T>): Promise<T> {
+export function reporting<T>(describe: (seconds: number) => string, answer: Promise<T>): Promise<T> {
     let waited = 0;
-    const report = () => reportWait?.(`waiting for the store to ${request} (${(waited += PATIENCE) / SECOND} s)`);
-    const timer = setInterval(report, PATIENCE);
+    const timer = setInterval(() => reportWait?.(describe((waited += PATIENCE) / SECOND)), PATIENCE);
     return answer.finally(() => clearInterval(timer));
 }
+
+const reportingWait = <T>(request: string, answer: Promise<T>): Promise<T> =>
+    reporting((seconds) => `waiting for the store to ${request} (${seconds} s)`, answer);
 
 /**
  * rclone would retry a silent store for ten minutes. A command that a person waits for begins with a listing, and gives up after two of

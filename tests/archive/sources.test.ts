@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
+import { setTimeout as sleep } from "timers/promises";
 
 import { formatPointName } from "../../archiver/catalogue/names";
 import { sha256 } from "../../archiver/contents/segments";
@@ -43,6 +44,14 @@ describe("the source of a restore", () => {
                 [...methods].filter((method) => method !== "GET" && method !== "HEAD"),
                 [],
             );
+        }));
+
+    it("says how much of a backup it has, if the download takes long", () =>
+        Site.with({}, async (site) => {
+            const name = await putBackup(site, `${site.members.name}/a1`, 7);
+            site.store.intercept = ({ method, url }) =>
+                method === "GET" && url!.split("?")[0]!.endsWith(".db") ? sleep(10_500) : undefined;
+            assert.match((await site.replay(`backup:${name}`, "life a1\n")).facts.doing!, /downloading: 0 of 1 MB/);
         }));
 
     it("refuses to replay onto a base of a newer etcd, with the version that fits", () =>
