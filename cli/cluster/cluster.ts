@@ -3,12 +3,15 @@ import type { KubernetesObject, V1Pod } from "@kubernetes/client-node";
 
 import {
     ETCDCTL,
+    RESTORE_CONTAINER,
+    restoreScript,
     scriptOf,
     SHELL,
     CONTAINER,
     namesOf,
     type Call,
     type Names,
+    type RestoreStep,
 } from "../../components/etcd-cluster/for-cli";
 import { quoted } from "../terminal/output";
 import { guarded, succeeding, type Kubectl, type Outcome, type RunOptions } from "./kubectl";
@@ -161,6 +164,18 @@ export class Cluster {
 
 export const callArguments = (pod: string, call: Call, flags?: string[]): string[] =>
     execArguments(pod, scriptOf(call), flags);
+
+/** The arguments of kubectl that run a step in the restore Job's pod. */
+export const inRestoreJob = ({ names }: Cluster, request: string, step: RestoreStep): string[] => [
+    "exec",
+    ...(step === "receive" ? ["--stdin"] : []),
+    `job/${names.restoreNow}`,
+    `--container=${RESTORE_CONTAINER}`,
+    "--pod-running-timeout=1s",
+    "--",
+    SHELL,
+    ...restoreScript(request, step),
+];
 
 /** Runs any shell code, so lint allows it only where the contract does not apply. */
 export function execArguments(pod: string, args: string[], flags: string[] = []): string[] {

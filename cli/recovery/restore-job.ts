@@ -5,14 +5,11 @@ import {
     parseLog,
     parseRestoreStatus,
     RESTORE_CONTAINER,
-    restoreScript,
-    SHELL,
     type RestoreStatus,
-    type RestoreStep,
     type RestoreVariables,
 } from "../../components/etcd-cluster/for-cli";
 import { inheritedAnnotations } from "../cluster/annotations";
-import type { Cluster } from "../cluster/cluster";
+import { inRestoreJob, type Cluster } from "../cluster/cluster";
 import { copyPodTemplate } from "../cluster/job-template";
 import { succeeding } from "../cluster/kubectl";
 import { allContainers } from "../cluster/pods";
@@ -95,18 +92,6 @@ export async function deleteRestoreJob({ kubectl, names }: Cluster): Promise<voi
     await remove("pods", `--selector=job-name=${name}`);
     await remove(`job/${name}`, `job/${safetyNow}`, `rolebinding/${name}`, `serviceaccount/${name}`);
 }
-
-/** The arguments of kubectl that run a step in the Job's pod. */
-export const inRestoreJob = ({ names }: Cluster, request: string, step: RestoreStep): string[] => [
-    "exec",
-    ...(step === "receive" ? ["--stdin"] : []),
-    `job/${names.restoreNow}`,
-    `--container=${RESTORE_CONTAINER}`,
-    "--pod-running-timeout=1s",
-    "--",
-    SHELL,
-    ...restoreScript(request, step),
-];
 
 /** Undefined while the Job has no pod that answers. */
 export async function fetchRestoreStatus(cluster: Cluster, request: string): Promise<RestoreStatus | undefined> {

@@ -4,7 +4,7 @@ import * as fs from "fs";
 import { parseBackupName } from "../../archiver/contract";
 import { findBackupResults } from "../backups/results";
 import { downloadSnapshot } from "../backups/snapshot-file";
-import type { Cluster } from "../cluster/cluster";
+import { inRestoreJob, type Cluster } from "../cluster/cluster";
 import { withMember } from "../cluster/connection";
 import { succeeding } from "../cluster/kubectl";
 import type { Request } from "../cluster/recovery-request";
@@ -12,7 +12,7 @@ import { findObject, type View } from "../cluster/view";
 import { restoreWords } from "../diagnosis/unfinished";
 import { Refusal } from "../terminal/errors";
 import { log } from "../terminal/output";
-import { inRestoreJob } from "./restore-job";
+import {} from "./restore-job";
 
 /** The name is in the working directory. It comes from the request, so that a second run of the command finds the file. */
 export const safetyCopyName = ({ name }: Cluster, request: string): string =>

@@ -80,7 +80,8 @@ describe("history", () => {
             await site.members.put("a", "1");
             cli.archiver = site.archiver({ PROGRAM_DIR: "/nowhere" }, "");
             const { status, stdout, stderr } = await cli.run("history a -o json");
-            assert.deepEqual([status, summarize(stdout)], [1, ["1"]]);
+            const [change, { error }] = JSON.parse(stdout);
+            assert.deepEqual([status, atob(change.value), error.kind], [1, "1", "failed"]);
             assert.match(stderr, /the list is incomplete/);
         }));
 

@@ -3,9 +3,9 @@ import type { V1Pod } from "@kubernetes/client-node";
 
 import { poll, RESTORE_CONTAINER, type PreparedRestore } from "../../../components/etcd-cluster/for-cli";
 import { sendFile } from "../../backups/snapshot-file";
-import type { Cluster } from "../../cluster/cluster";
+import { inRestoreJob, type Cluster } from "../../cluster/cluster";
 import { containerStatuses, findPodFailure, pollJob } from "../../cluster/pods";
-import { fetchRestoreStatus, inRestoreJob } from "../../recovery/restore-job";
+import { fetchRestoreStatus } from "../../recovery/restore-job";
 import { Refusal } from "../../terminal/errors";
 import { formatSize, log, logOnce } from "../../terminal/output";
 import type { Source } from "./source";
