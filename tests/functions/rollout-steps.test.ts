@@ -346,7 +346,7 @@ describe("a rollout during a recovery", () => {
             `recovery-refused ${REQUEST}`,
         ]);
         assert.deepEqual([status, out], [1, ""]);
-        assert.match(verdict ?? "", /^refused to recover from ordinal 2: .* Run pulumi config rm recoverFrom/);
+        assert.match(verdict ?? "", /^refused to recover from ordinal 2: .* Unset recoverFrom and recoverSnapshot/);
     });
 
     it("goes on if a command has superseded the vetoed recovery", () => {
