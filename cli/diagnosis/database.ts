@@ -105,7 +105,7 @@ function shrinkBelow(view: View, share: number): Advice {
         const advice = "A volume cannot hold the second copy of the data that a defragmentation needs.";
         return { data: SAFE, advice, next: raiseStorageSize(view), manual: MANUAL };
     }
-    const advice = `The next command discards the history, and with it the evidence of keys that are rewritten too often.\n${pointToUsage(view)}`;
+    const advice = `A reclaim discards the history, which would show any keys that are rewritten too often.\n${pointToUsage(view)}`;
     return { data: SAFE, advice, next: view.cluster.command("reclaim"), manual: MANUAL };
 }
 

@@ -47,7 +47,7 @@ export const REMEDIES: Record<Slowness["id"], string> = {
 export function findSlowness(view: View): Slowness[] {
     const members = view.members.filter(isHealthy);
     const heartbeatSeconds = Number(memberVariable(view, "ETCD_HEARTBEAT_INTERVAL") ?? DEFAULT_HEARTBEAT_MS) / 1000;
-    return members.flatMap((member) => {
+    const causes = members.flatMap((member) => {
         const all = member.report?.samples ?? [];
         const samples = all.filter(({ time }) => all.at(-1)!.time - time <= RECENT_SECONDS);
         if (samples.length < 2) {
@@ -69,6 +69,9 @@ export function findSlowness(view: View): Slowness[] {
         ];
         return found.flatMap((each) => (each ? { ...each, member: member.name } : []));
     });
+    // A slow disk can delay a member's answers to its peers, so the strongest evidence comes first.
+    const rank = ({ verdict = "starved" }: Slowness): number => WORST_FIRST.indexOf(verdict);
+    return causes.sort((a, b) => rank(a) - rank(b));
 }
 
 type Cause = Omit<Slowness, "member"> | undefined;

@@ -24,7 +24,7 @@ export function repairCommand(cluster: Cluster, { id, secret }: Difference): str
 /** Whoever changed a password or deleted a user may have had a reason, which the repair would undo. */
 export const leakAdvice = (cluster: Cluster, { id, client }: Difference): string | undefined =>
     id === "password-changed" || id === "user-missing"
-        ? `The repair makes the config's login valid again. If it has leaked, replace it instead: ${cluster.command(`rotate login ${client}`)}`
+        ? `A repair gives the user the password in its Secret again. If that password has leaked, replace it instead: ${cluster.command(`rotate login ${client}`)}`
         : undefined;
 
 export async function repair(cluster: Cluster, options: SafetyOptions, isSelected?: Selector): Promise<number> {

@@ -24,7 +24,7 @@ export async function readOpenItems(view: View): Promise<string[]> {
         (name) => findObject(view, "Job", name)?.spec?.template.spec,
     );
     const items = [
-        ![3, 5].includes(desiredReplicas(view)) && `Run three or five members; there are ${desiredReplicas(view)}.`,
+        ![3, 5].includes(desiredReplicas(view)) && `Run three or five members, instead of ${desiredReplicas(view)}.`,
         nodes.size < members.length && "Run the members on separate nodes: set affinity to hard.",
         !memberVariable(view, "TLS_DIR") && "Turn on TLS.",
         inheritsLifetime(view) && "Make the certificates last three years after each pulumi up: set tlsLifetime to 4y.",
