@@ -30,7 +30,9 @@ function afterCommands(script: string): Example {
     for (const [, rest] of script.matchAll(/pulumi config set ((?:'[^']*'|"[^"]*"|[^\n;&|#'"])*)/g)) {
         const words = [...rest!.matchAll(WORD)].map(([, single, double, bare]) => (single ?? double ?? bare)!);
         // Without a value, the CLI prompts for a password or reads it from a pipe.
-        const [key, value = `typed-${key}`] = words.filter((word) => !word.startsWith("--"));
+        const [key, value = `typed-${key}`] = words.filter(
+            (word, index) => !word.startsWith("--") && words[index - 1] !== "--type",
+        );
         if (key !== undefined && key !== "KEY" && !/^(kubernetes|stack):/.test(key)) {
             Object.assign(example, words.includes("--path") ? setPath(example, key, value) : { [key]: value });
         }

@@ -306,7 +306,7 @@ describe("the backup before a change", () => {
         assert.equal(same, JSON.stringify(gate.spec), "an unrelated setting changed the gate");
     });
 
-    it("is started by a gate that mounts no Secret and may patch only that Job", () => {
+    it("is started by a gate that mounts no Secret and may patch only that Job and the survey", () => {
         const { gate } = jobs({});
         const { containers, volumes, serviceAccountName } = gate.spec.template.spec;
         assert.ok(volumes.every(({ secret }: any) => secret === undefined));
@@ -316,12 +316,13 @@ describe("the backup before a change", () => {
         );
         const { rules } = backupAccess(optionsOf(TO_S3)).role as any;
         assert.equal(serviceAccountName, "infra-etcd-cluster-backup");
-        const named = rules.filter(({ resources }: any) => resources[0] !== "events");
-        named.forEach(({ resourceNames }: any) => assert.equal(resourceNames.length, 1));
+        const named = (all: any[]) =>
+            all.filter(({ resources }) => resources[0] !== "events").map(({ resourceNames }) => resourceNames.length);
+        assert.deepEqual(named(rules), [1, 1, 2]);
         const verbs = (kind: string) => rules.find(({ resources }: any) => resources[0] === kind)?.verbs;
         assert.deepEqual(verbs("jobs"), ["get", "patch"]);
         assert.deepEqual(verbs("statefulsets"), ["get"]);
         const off = optionsOf({ backup: { ...TO_S3.backup!, beforeChange: "off" } });
-        assert.equal((backupAccess(off).role as any).rules.length, rules.length - 1);
+        assert.deepEqual(named((backupAccess(off).role as any).rules), [1, 1, 1]);
     });
 });

@@ -1,18 +1,19 @@
-import assert from "node:assert/strict";
 import { spawn } from "child_process";
 import { once } from "events";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
-import { text } from "stream/consumers";
+
+import { waitFor } from "../../support/shell/wait";
 
 const PROGRAM = `#!/usr/bin/env node
+const note = (line) => require("fs").appendFileSync(__filename + ".log", line + "\\n");
 const timer = setTimeout(() => {}, 60_000);
 process.on("SIGINT", () => {
-    console.error("interrupted");
+    note("interrupted");
     clearTimeout(timer);
 });
-console.error("started");
+note("started");
 `;
 
 const load = (file: string) => `require(${JSON.stringify(require.resolve(`../../../cli/${file}`))})`;
@@ -33,11 +34,13 @@ describe("a command that is killed", () => {
             const env = { ...process.env, PATH: `${directory}:${process.env.PATH}` };
             const script = `${call} setImmediate(() => console.log("called"));`;
             const command = spawn(process.execPath, ["--require", "tsx/cjs", "-e", script], { env });
-            await Promise.all([once(command.stderr, "readable"), once(command.stdout, "data")]);
-            const errors = text(command.stderr);
+            const log = path.join(directory, `${program}.log`);
+            const hasNoted = (notes: string) => fs.existsSync(log) && fs.readFileSync(log, "utf8") === notes;
+            await Promise.all([waitFor("the start", async () => hasNoted("started\n")), once(command.stdout, "data")]);
+            command.stderr.resume();
             command.kill("SIGKILL");
             await once(command, "close", { signal: AbortSignal.timeout(20_000) });
-            assert.equal(await errors, "started\ninterrupted\n");
+            await waitFor("the interruption", async () => hasNoted("started\ninterrupted\n"));
         });
     }
 });

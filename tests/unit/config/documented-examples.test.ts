@@ -24,7 +24,7 @@ import {
 
 /** What a reader puts in place of the manual's placeholders. */
 const PLACEHOLDERS: Record<string, string> = {
-    "BACKUP-NAME@CLUSTER-ID": `${BACKUP_NAME}@1`,
+    "confirmRollback SOURCE@CLUSTER-ID": `confirmRollback ${BACKUP_NAME}@1`,
     "sha256:DIGEST": `sha256:${"a".repeat(64)}`,
     " CONTAINER": " backups",
     " ACCOUNT": " acme",

@@ -106,14 +106,14 @@ describe("the members' Role", () => {
 });
 
 describe("the NetworkPolicies", () => {
-    it("admit members to all ports, the rollout to the client and metrics ports, and clients from everywhere", () => {
+    it("admit members to all ports, the rollout and a restore to the client and metrics ports, and clients from everywhere", () => {
         const { metadata, spec } = networkPolicy(options) as any;
         assert.equal(metadata.name, "infra-etcd-cluster");
         assert.deepEqual(spec.podSelector, { matchLabels: LABELS });
         assertSelects(spec.podSelector.matchLabels, statefulSetOf().spec.template.metadata.labels);
         assert.deepEqual(spec.policyTypes, ["Ingress"]);
         const ports = (rule: any) => rule.ports.map(({ protocol, port }: any) => `${protocol} ${port}`);
-        const [members, rollouts, clients, ...more] = spec.ingress;
+        const [members, rollouts, restores, clients, ...more] = spec.ingress;
         assert.deepEqual(members.from, [{ podSelector: spec.podSelector }]);
         assert.deepEqual(ports(members), ["TCP 2379", "TCP 2380", "TCP 2381"]);
         // The rule selects the rollout pod and no member.
@@ -122,6 +122,8 @@ describe("the NetworkPolicies", () => {
         assertSelects(podSelector.matchLabels, rollout.spec.template.metadata.labels);
         assert.throws(() => assertSelects(podSelector.matchLabels, statefulSetOf().spec.template.metadata.labels));
         assert.deepEqual(ports(rollouts), ["TCP 2379", "TCP 2381"]);
+        assert.deepEqual(restores.from, [{ podSelector: { matchLabels: { ...LABELS, app: "etcd-backup" } } }]);
+        assert.deepEqual(ports(restores), ports(rollouts));
         assert.deepEqual(clients, { ports: [{ protocol: "TCP", port: 2379 }] });
         assert.deepEqual(more, []);
     });
@@ -132,7 +134,7 @@ describe("the NetworkPolicies", () => {
         const from = (name: string) => ({
             namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": name } },
         });
-        assert.deepEqual(spec.ingress.slice(2), [
+        assert.deepEqual(spec.ingress.slice(3), [
             { from: [from("apps"), from("jobs")], ports: [{ protocol: "TCP", port: 2379 }] },
             { from: [from("monitoring")], ports: [{ protocol: "TCP", port: 2381 }] },
         ]);

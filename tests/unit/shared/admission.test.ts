@@ -55,7 +55,9 @@ describe("pod.automountServiceAccountToken", function () {
         for (const args of ALL) {
             const pods = await podsOf({ ...args, pod });
             assert.ok(pods.every((spec) => spec.automountServiceAccountToken === false));
-            const expected = holders(await podsOf(args)).filter((name) => !/^(toolbox|kubectl|ownership)$/.test(name));
+            const expected = holders(await podsOf(args)).filter(
+                (name) => !/^(toolbox|kubectl|store-tools|ownership)$/.test(name),
+            );
             assert.deepEqual(holders(pods).sort(), expected.sort());
         }
     });

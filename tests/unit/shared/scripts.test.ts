@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import fs from "fs";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
+import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
 import { hashOf, scriptsFor, type Workload } from "../../../components/etcd-cluster/resources/shared/scripts";
 import { mockEngine, settled, type Registered } from "../../support/unit/mocks";
 
@@ -57,14 +58,15 @@ function templateOf(registered: Registered[], name: string) {
 describe("the scripts ConfigMaps", () => {
     it("exist only for the workloads that are enabled", async () => {
         const cases: [EtcdClusterArgs, Workload[]][] = [
-            [{}, ["member", "rollout"]],
+            [{}, ["member", "rollout", "backup"]],
             [{ backup: BACKUP }, ["member", "rollout", "backup"]],
-            [{ defragmentation: "@hourly" }, ["member", "rollout", "defrag"]],
-            [{ tlsMigration: { stage: "prepare", from: "off" } }, ["member", "rollout", "migration"]],
+            [{ defragmentation: "@hourly" }, ["member", "rollout", "backup", "defrag"]],
+            [{ tlsMigration: { stage: "prepare", from: "off" } }, ["member", "rollout", "backup", "migration"]],
         ];
         for (const [args, workloads] of cases) {
             const names = (await register(args)).map(({ name }) => name).filter((name) => name.includes("-scripts-"));
-            assert.deepEqual(names.sort(), workloads.map(configMapOf).sort());
+            const program = args.backup ? [`etcd-scripts-${hashOf(bundle())}`] : [];
+            assert.deepEqual(names.sort(), [...workloads.map(configMapOf), ...program].sort());
         }
     });
 

@@ -28,7 +28,10 @@ function find(registered: Registered[], kind: string, name: string): Registered 
 
 const setOf = async (args: EtcdClusterArgs, answers: Answers = {}) =>
     find(await register(args, answers), "StatefulSet", "etcd");
-const envOf = (registered: Registered[], job: string) => variablesOf([find(registered, "Job", job)], "Job");
+function envOf(registered: Registered[], job: string): Record<string, string | undefined> {
+    const { env } = find(registered, "Job", job).inputs.spec.template.spec.containers[0];
+    return Object.fromEntries(env.map(({ name, value }: any) => [name, value]));
+}
 
 describe("the PVC template", () => {
     const template = (storage: string, annotations?: object) => ({
