@@ -172,7 +172,7 @@ describe("npm test -- all", function () {
             );
         // The runner or the tests set these, or they only select tests or add output.
         const neutral =
-            /^(PATH|KUBECONFIG|WORK_DIR|SECRETS_DIR|RESULTS_KEY|PULUMI_.*|INTERRUPTIONS.*|MONITORING_CURVES)$/;
+            /^(PATH|KUBECONFIG|WORK_DIR|STORES|SECRETS_DIR|RESULTS_KEY|PULUMI_.*|INTERRUPTIONS.*|MONITORING_CURVES)$/;
         assert.ok(read.includes("ARCHIVE_SEEDS"));
         assert.deepEqual(
             read.filter((name) => !SWITCHES.test(name) && !neutral.test(name)),
