@@ -29,7 +29,8 @@ export async function selectCluster(selection: Selection, canLoseData: boolean):
     try {
         found = await findCluster(selection, { canLoseData });
     } catch (error) {
-        const cluster = mayUseStack && error instanceof UsageError && (await findInSelectedStack());
+        const cluster =
+            mayUseStack && error instanceof UsageError && (await findInSelectedStack().catch(() => false as const));
         if (!cluster) {
             throw error;
         }
@@ -42,15 +43,23 @@ export async function selectCluster(selection: Selection, canLoseData: boolean):
     return found;
 }
 
-const findInSelectedStack = (): Promise<Cluster | undefined> =>
-    Promise.race([selectThroughStack({}).catch(() => undefined), sleep(STACK_LIMIT_MS, undefined, { ref: false })]);
+function findInSelectedStack(): Promise<Cluster> {
+    const timeout = sleep(STACK_LIMIT_MS, undefined, { ref: false }).then((): never => {
+        throw new Error(`no answer within ${STACK_LIMIT_MS / 1000} s.`);
+    });
+    return Promise.race([selectThroughStack({}), timeout]);
+}
 
-/** In the project of a drill, the context may well lead to production. */
+/** In the project of a drill, the context may well lead to production. A stack that cannot be read is no evidence that it does not. */
 async function refuseIfStackDiffers(found: Cluster): Promise<void> {
     const readUid = async (cluster: Cluster) =>
         (await cluster.get<V1ConfigMap>("configmap", cluster.names.clusterState))?.metadata?.uid;
-    const ofStack = await findInSelectedStack();
-    if (ofStack && (await readUid(ofStack)) !== (await readUid(found))) {
+    const ofStack = await findInSelectedStack().catch((error: Error): never => {
+        throw new UsageError(
+            `this command can lose data, and cannot tell whether the selected stack has the context's cluster, ${describePlace(found)}: ${error.message}\nFor the context's cluster, add: -n ${found.namespace}`,
+        );
+    });
+    if ((await readUid(ofStack)) !== (await readUid(found))) {
         const choices = table([
             [`  --stack ${quoted(ofStack.route!.selection.stack!)}`, `for ${describePlace(ofStack)}`],
             [`  -n ${found.namespace}`, `for ${describePlace(found)}`],

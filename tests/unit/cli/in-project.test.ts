@@ -16,7 +16,7 @@ describe("a command without options in a project", function () {
     const machine = useMachine();
 
     /** The context's namespace is prod, and has a cluster. The UID of a cluster-state ConfigMap is its namespace. */
-    function run(words: string, namespace: string): string {
+    function run(words: string, namespace: string, exported = "/bin/cat state"): string {
         const urn = `urn:pulumi:drill::etcd::${COMPONENT_TYPE}`;
         const resources = [
             { urn: `${urn}::etcd`, type: COMPONENT_TYPE, inputs: { name: "db", namespace } },
@@ -29,13 +29,14 @@ describe("a command without options in a project", function () {
         ];
         machine.write("Pulumi.yaml", "name: etcd\nruntime: nodejs\n");
         machine.write("state", JSON.stringify({ deployment: { resources } }));
-        machine.stub("pulumi", "case $* in *export*) /bin/cat state ;; config*) echo {} ;; *) echo drill ;; esac");
+        machine.stub("pulumi", `case $* in *export*) ${exported} ;; config*) echo {} ;; *) echo drill ;; esac`);
         machine.stub(
             "kubectl",
             `case $* in
                 *'config view'*) echo '{}' ;;
                 *jsonpath*) echo prod db db ;;
                 *rescue*db-formation*) echo '{"metadata":{"uid":"rescue"}}' ;;
+                *unreachable*) echo 'connection refused' >&2; exit 1 ;;
                 *db-formation*) echo '{"metadata":{"uid":"prod"}}' ;;
                 *) echo '{"items":[]}' ;;
             esac`,
@@ -51,6 +52,19 @@ describe("a command without options in a project", function () {
         );
         assert.match(run("restore --yes --stack drill", "rescue"), /namespace rescue has no etcd/);
         assert.match(run("restore --yes -n prod", "rescue"), /namespace prod has no etcd/);
+    });
+
+    it("does not take the context's cluster if it cannot tell which one the stack has", () => {
+        const asks = /cannot tell whether .* db in namespace prod.*\n(.*\n)*.*add: -n prod\n/;
+        const failing = "echo 'the backend is down' >&2; exit 1";
+        assert.match(run("restore --yes", "prod", failing), asks);
+        assert.match(run("restore --yes", "prod", failing), /the backend is down/);
+        assert.match(run("restore --yes", "unreachable"), asks);
+        assert.match(run("restore --yes -n prod", "prod", failing), /namespace prod has no etcd/);
+    });
+
+    it("does not take it for a stack that was never updated", () => {
+        assert.match(run("restore --yes", "prod", `echo '{"deployment":{}}'`), /has no etcd cluster.*\n.*add: -n prod/);
     });
 
     it("goes on if both are the same, and asks Pulumi nothing for a harmless command", () => {
