@@ -27,7 +27,7 @@ interface Interval {
 
 /** The least time between the first and the last slow operation of a sustained problem, and the least number of operations. */
 const SUSTAINED_SECONDS = 30;
-const SUSTAINED_COUNT = 10;
+export const SUSTAINED_COUNT = 10;
 /** Without operations, nothing would show that a disk has recovered. So a streak ends this long after its last one. */
 const STALE_SECONDS = 60;
 /** Fewer slow operations say nothing about a percentile. */
@@ -61,6 +61,12 @@ export function judgeLatency(samples: Sample[], name: string, limitSeconds: numb
         return summarize("occasional", intervals);
     }
     return isFrequent(total(intervals, "slow")) ? summarize("starved", intervals) : undefined;
+}
+
+/** The number of operations that are recent enough to count in a streak. */
+export function countRecent(samples: Sample[], name: string): number {
+    const recent = samples.filter(({ time }) => samples.at(-1)!.time - time < STALE_SECONDS);
+    return countOf(recent.at(-1)?.histograms[name]) - countOf(recent[0]?.histograms[name]);
 }
 
 function between(from: Sample, to: Sample, name: string, limitSeconds: number): Interval {

@@ -98,5 +98,9 @@ export async function ask(question: string): Promise<string> {
         return (await Promise.race([terminal.question(question), closed])).trim();
     } finally {
         terminal.close();
+        // Only a terminal echoes the line feed of the answer.
+        if (!process.stdin.isTTY) {
+            log("");
+        }
     }
 }

@@ -19,11 +19,14 @@ import {
     type Slowness,
 } from "../../diagnosis/slow";
 import { EXIT } from "../../terminal/errors";
-import { print, type OutputOptions } from "../../terminal/output";
+import { log, print, type OutputOptions } from "../../terminal/output";
 import { advise } from "./accepted-advice";
 import { readOpenItems } from "./checklist";
+import { sampleIdleDisks } from "./idle-disks";
 import { checkClients } from "./locked-out";
 import { readRejectedClients, type Note } from "./rejected-clients";
+
+const PATIENCE_MS = 5000;
 
 export function addDoctor(program: Command): void {
     add(
@@ -36,10 +39,14 @@ export function addDoctor(program: Command): void {
 }
 
 export async function doctor(cluster: Cluster, options: OutputOptions): Promise<number> {
-    const [view, warnings] = await Promise.all([readViewOfAnyVersion(cluster), readWarnings(cluster)]);
+    const notice = setTimeout(() => log("- waiting for the members' answers"), PATIENCE_MS).unref();
+    const [first, warnings] = await Promise.all([readViewOfAnyVersion(cluster), readWarnings(cluster)]);
+    // A cluster that cannot take these few requests has other findings, which the first view shows.
+    const view = await sampleIdleDisks(first).catch(() => first);
     const [archive, clients] = await Promise.all([readArchive(view), checkClients(view)]);
     const notes = [...clients.notes, ...(await readRejectedClients(view, clients.logins))];
     const observed = { ...(await fetchHashes(view)), archive };
+    clearTimeout(notice);
     const findings = advise(observed, warnings, new Date(), clients.findings).map((finding) => ({
         ...finding,
         problem: cluster.adapt(finding.problem),
@@ -65,8 +72,11 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
         "Open items of docs/production.md, 'Production checklist':",
         ...checklist.map((item) => `  - ${item}`),
     ];
+    const state = slowness.some(({ verdict }) => verdict === "new")
+        ? "serves, but was slow just now. To see whether that lasts, run this again in a minute"
+        : "is healthy";
     const lines = [
-        `${cluster.name} in namespace ${cluster.namespace} is healthy.`,
+        `${cluster.name} in namespace ${cluster.namespace} ${state}.`,
         ...describeJoin(view),
         ...describeCopy(view),
         ...(archive ? [describeArchive(archive)] : []),

@@ -15,7 +15,8 @@ export function describeUsage(usage: Usage, quotaBytes?: number): string {
     const quota = quotaBytes ? `, and its quota is ${formatSize(quotaBytes)}` : "";
     const summary = [
         `The database has ${formatSize(databaseBytes)}${quota}.`,
-        `Defragmentation would free ${formatSize(defragmentationBytes)}, and about ${formatSize(compactionBytes)} more after a compaction has discarded the history.`,
+        `Defragmentation would free ${formatSize(defragmentationBytes)}. Discarding the history would free about ${formatSize(compactionBytes)}.`,
+        "etcd-cluster reclaim does both. Live keys stay until you delete them.",
     ];
     const paragraphs = [
         summary.join("\n"),
@@ -38,7 +39,7 @@ function describePrefixes({ total, prefixes, isAuthEnabled }: Usage): string {
     ];
     const rest = (field: keyof Sizes): number => prefixes.reduce((left, row) => left - row[field], total[field]);
     const rows = [
-        ["PREFIX", "KEYS", "LEASED", "LIVE", "HISTORY", "WRITERS"],
+        ["PREFIX", "KEYS", "LEASED", "LIVE", "HISTORY", "WHO MAY WRITE"],
         ...prefixes.map((row) => [row.name, ...figures((field) => row[field]), describeWriters(row, isAuthEnabled)]),
         ...(rest("liveBytes") + rest("historyBytes") > 0 ? [["(others)", ...figures(rest), ""]] : []),
         [
@@ -59,7 +60,7 @@ function describeRewrites({ mostRewritten, isAuthEnabled }: Usage): string {
     ]);
     return rows.length === 0
         ? "No key was rewritten since the last compaction."
-        : table([["MOST REWRITTEN KEY", "REWRITES", "HISTORY", "WRITERS"], ...rows]);
+        : table([["MOST REWRITTEN KEY", "REWRITES", "HISTORY", "WHO MAY WRITE"], ...rows]);
 }
 
 function describeLeases(all: LeaseUsage[]): string {

@@ -39,7 +39,7 @@ describe("etcd-cluster", () => {
         assert.ok(status.members[0].raftIndex > 0 && new Date(status.certificateEnds) > new Date());
         const [table, doctor] = [await cliOk(stack, "status"), await cliOk(stack, "doctor")];
         assert.equal(table.match(/ healthy$/gm)?.length, 3);
-        assert.match(doctor, /is healthy[^]*Schedule backups[^]*Restrict the client port/);
+        assert.match(doctor, /Schedule backups[^]*Restrict the client port/);
         assert.doesNotMatch(doctor, /Turn on|three or five/);
     });
 

@@ -62,6 +62,6 @@ describe("etcd-cluster doctor on a healthy cluster", () => {
         const notes = async () => (await doctor()).notes.map(({ id, address, user }) => `${id} ${address ?? user}`);
         await waitFor("two notes", async () => (await notes()).length >= 2);
         assert.deepEqual(await notes(), ["login-failed nobody", "plain-http 127.0.0.1"]);
-        assert.match(await cliOk(stack, "doctor"), /is healthy[^]*The client at 127.0.0.1 failed .* plain HTTP/);
+        assert.match(await cliOk(stack, "doctor"), /The client at 127.0.0.1 failed .* plain HTTP/);
     });
 });

@@ -49,7 +49,7 @@ describe("everyday commands", () => {
             const pods = await podsOf(stack);
             await stack.kubectl("rollout", "restart", `statefulset/${stack.name}`);
             await stack.kubectl("set", "env", `statefulset/${stack.name}`, "-c", "etcd", "STAKATER_KEYS_SECRET=1");
-            assert.match(await cliOk(stack, "doctor"), /is healthy/);
+            assert.match(await cliOk(stack, "doctor"), /is healthy|serves, but/);
             assert.match((await stack.upped()).text, /kubectl rollout restart .* has no effect.*restartTrigger/);
             await stack.configureAll({ clients: { orders: { admin: true } } });
             await stack.upped("--refresh");

@@ -52,7 +52,7 @@ describe("generated certificates", () => {
             await stack.kubectl("delete", "pod", `${stack.name}-0`);
             await stack.kubectl("wait", "--for=condition=Ready", `pod/${stack.name}-0`, "--timeout=180s");
             assert.deepEqual(await firstToExpire(stack), ["the certificate of client orders", ofClient]);
-            assert.match(await cliOk(stack, "doctor"), /is healthy/, "pulumi up would not renew it yet");
+            assert.match(await cliOk(stack, "doctor"), /is healthy|serves, but/, "pulumi up would not renew it yet");
 
             await stack.configure({ tlsLifetime: "5y" });
             await stack.upped();

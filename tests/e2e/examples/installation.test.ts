@@ -141,7 +141,7 @@ describe("the npm package", function () {
 
             const bin = path.join(projectOf("tarball"), "node_modules/.bin");
             const installed = { cwd: projectOf("tarball"), env: { ...env, PATH: `${bin}:${process.env.PATH}` } };
-            assert.match(await must(["etcd-cluster", "doctor", "-n", namespace], installed), /is healthy/);
+            assert.match(await must(["etcd-cluster", "doctor", "-n", namespace], installed), /is healthy|serves, but/);
             const get = ["etcdctl", "-n", namespace, "--", "get", "/orders/1"];
             assert.match(await must(["kubectl", "etcd-cluster", ...get], installed), /paid/);
 

@@ -98,6 +98,9 @@ describe("the text of usage", () => {
     });
 
     it("says that an empty database has no keys", () => {
-        assert.match(textOf({}), /^The database has 9\.0MB, and its quota is 2000\.0MB\.\n.*\n\nThere are no keys\./);
+        assert.match(
+            textOf({}),
+            /^The database has 9\.0MB, and its quota is 2000\.0MB\.\n.*\n.*\n\nThere are no keys\./,
+        );
     });
 });
