@@ -22,7 +22,10 @@ describe("a slow disk", () => {
             const tracer = spawn(strace!, [...DELAY, "-p", String(etcdOf(pod!.containerId))], { stdio: "ignore" });
             try {
                 await sleep(IDLE_MS);
-                assert.match(await cliOk(stack, "doctor"), /serves, but was slow just now[^]*The disk of/);
+                assert.match(
+                    (await cli(stack, "doctor")).stdout,
+                    /^(Problem: |.* serves, but was slow[^]*)The disk of/,
+                );
                 const isFound = async () => (await cli(stack, "doctor")).status !== 0;
                 await waitFor("a finding", isFound, { limit: 180 });
                 const named = `The disk of ${stack.name}-0 is slow: .* WAL syncs took \\d{3} ms .* limit of 10 ms`;

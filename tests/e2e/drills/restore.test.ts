@@ -60,7 +60,7 @@ async function isRefused(stack: EtcdStack): Promise<void> {
     await stack.configure({ recoverFrom: 0, recoverSnapshot: "backup:2001-01-01T00:00:00Z" });
     const { ok, text, told } = await stack.up();
     assert.equal(ok, false, text);
-    const why = /not restored: no verified backup matches backup:2001-01-01T00:00:00.000Z.*Nothing was changed/;
+    const why = /not restored: backup:2001-01-01T00:00:00.000Z needs a name.*Nothing was changed/;
     assert.ok(
         told.some((line) => why.test(line)),
         text,

@@ -105,7 +105,7 @@ describe("the npm package", function () {
     });
 
     it("packs an archiver that runs without the package", async () => {
-        const bundle = `require("./${PACKAGE}/dist/components/etcd-cluster/resources/backup/archiver-bundle").bundle()["main.js"]`;
+        const bundle = `require("./${PACKAGE}/dist/components/etcd-cluster/resources/backup/archiver-bundle").bundle()["archiver/main.js"]`;
         const program = path.join(process.env.TEST_USER_PROJECTS!, "archiver.js");
         fs.writeFileSync(program, await must([process.execPath, "--print", bundle], { cwd: projectOf("tarball") }));
         const { stderr } = await collect([process.execPath, program, "windows"], { env: {} });
