@@ -263,9 +263,9 @@ describe("preparing a restore", () => {
         assert.equal(restored.users.leftOut.length, 100);
         const { authRevision } = await restored.call("auth/status");
         const rollout = `
-            for each in lib/env lib/text lib/log lib/etcd rollout/grants rollout/clients; do . "$SCRIPTS_DIR/$each.sh"; done
+            for each in lib/env lib/text lib/log lib/etcd rollout/grants rollout/applied rollout/clients; do . "$SCRIPTS_DIR/$each.sh"; done
             clients_find_voter() { VOTER=${restored.url}; }
-            revocation_record() { :; }; logins_record() { :; }
+            revocation_record() { :; }; logins_record() { :; }; cluster_state_get() { :; }; applied_record() { :; }
             clients_reconcile`;
         await must([`${stack.bin}/sh`, "-c", rollout], { env: restored.environment });
         assert.equal((await restored.call("auth/status")).authRevision, authRevision);

@@ -8,7 +8,7 @@ const b64 = (text: string) => Buffer.from(text).toString("base64");
 /** `roles`, `users`, `permissions`: the state in etcd. Commands that start with `fails` fail with the error `why`. */
 function reconcile(
     list: string[],
-    { roles = "", users = "", permissions = "{}", fails = "nothing", why = "busy" } = {},
+    { roles = "", users = "", permissions = "{}", fails = "nothing", why = "busy", revision = "", record = "" } = {},
 ) {
     const shell = new Shell(["rollout/rollout"]);
     if (list.length > 0) {
@@ -17,10 +17,13 @@ function reconcile(
     const { out } = shell.run(
         `clients_find_voter() { [ "${fails}" != ask ]; }
         logins_record() { :; }; revocation_begin() { :; }; revocation_record() { :; }
+        cluster_state_get() { if [ "$1" = users-applied ]; then echo '${record}'; fi; }
+        cluster_state_set() { echo "record $2"; }
         etcd_ctl() {
             shift
             case "$*" in
                 "${fails}"*) CTL_ERROR='${why}'; return 1 ;;
+                'auth status') [ -n '${revision}' ] && echo 'AuthRevision: ${revision}' ;;
                 'role list') printf '%s\\n' ${roles || "root"} ;;
                 'role get'*) echo '${permissions}' ;;
                 'user get'*) case ' ${users} ' in *" $3 "*) echo "User: $3"; echo "Roles: client:$3 root" ;; *) CTL_ERROR='user name not found'; return 1 ;; esac ;;
@@ -111,6 +114,33 @@ describe("client users", () => {
         assert.deepEqual(reconcile(["user ab word"], { roles: "root client:a", users: "ab" })[0], "user delete a");
     });
 
+    it("get their role if a user of that name exists already", () => {
+        const existing = { users: "a", fails: "user add", why: "user name already exists" };
+        assert.deepEqual(reconcile(["user a word"], existing), [
+            "role add client:a",
+            "user revoke-role a root",
+            "done",
+        ]);
+    });
+
+    it("are left alone while neither their declaration nor etcd's auth revision has changed", () => {
+        const list = ["user a word", "admin a", "user b word", "admin b", `grant b read ${b64("/b")} -`];
+        const existing = { roles: "client:a client:b", users: "a b", revision: "7" };
+        const grant = (name: string) => `role grant-permission -- client:${name} read /${name}`;
+        const [granted, recorded] = reconcile(list, existing);
+        assert.equal(granted, grant("b"));
+        assert.match(recorded!, /^record( [0-9a-f]{12}){3}$/);
+        // The stub never keeps the grant, so it is sent whenever b is compared.
+        const after = (lines: string[], revision: string) =>
+            reconcile(lines, { ...existing, revision, record: recorded!.replace("record ", "") }).filter((line) =>
+                line.startsWith("role"),
+            );
+        assert.deepEqual(after(list, "7"), []);
+        assert.deepEqual(after([...list, `grant a read ${b64("/a")} -`], "7"), [grant("a")]);
+        assert.deepEqual(after(list, "8"), [grant("b")]);
+        assert.deepEqual(after(list, ""), [grant("b")]);
+    });
+
     it("need no list file, and log no error about it, when no client is declared", () => {
         const stubs =
             "clients_find_voter() { :; }; etcd_ctl() { :; }; logins_record() { :; }; revocation_record() { :; }";
@@ -120,20 +150,11 @@ describe("client users", () => {
 
     it("are retried whichever step fails", () => {
         const list = ["user a word", `grant a read ${b64("/a")} -`];
-        for (const fails of [
-            "ask",
-            "role list",
-            "role add",
-            "role get",
-            "role grant",
-            "user get",
-            "user add",
-            "user grant",
-        ]) {
+        for (const fails of ["ask", "role list", "role add", "role grant", "user add", "user grant"]) {
             assert.match(reconcile(list, { fails }).at(-1)!, /^again: /, fails);
         }
         const more = { roles: "client:a", users: "a", permissions: `{"perm":[{"key":"${b64("/b")}"}]}` };
-        for (const fails of ["role revoke", "user revoke"]) {
+        for (const fails of ["role get", "role revoke", "user get", "user revoke"]) {
             assert.equal(reconcile(list, { ...more, fails }).at(-1), "again: busy", fails);
         }
     });

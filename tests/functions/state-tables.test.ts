@@ -162,7 +162,7 @@ describe("the names that outlive a release", () => {
             initialClusterSize kept kept-generation formation member-N formed root epoch-N repair downgrade storage-N v2-N
             recovery-begun recovered recovered-members recovery-refused recovery-hold
             rolled-out logins logins-recovered rollback empty-N storage-migration retained-volumes pvc-metadata lock revisions
-            revoked revoked-N restart rotated surveyed`,
+            revoked revoked-N restart rotated surveyed users-applied`,
         );
     });
 

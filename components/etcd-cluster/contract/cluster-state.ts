@@ -95,6 +95,8 @@ interface AccessState {
     logins?: string;
     /** The recovery generation in which they were applied, or empty. */
     "logins-recovered"?: string;
+    /** `CHECKSUM ...`: of etcd's auth revision, and then of each user's declaration. The rollout skips these users. */
+    "users-applied"?: string;
     /** `pending` while access is being taken away, and then a unique value. */
     revoked?: string;
     /** The member's etcd has started since that value of `revoked`, so no stream of the old access is open there. */

@@ -17,16 +17,8 @@ clients_reconcile_if_changed() {
 
 # clients_reconcile: applies the list. Every step can be killed and repeated. Fails with CTL_ERROR when a retry is needed.
 clients_reconcile() {
-    local role kind name password list="$CLIENTS"
-    if [ ! -e "$list" ]; then list=/dev/null; fi
-    if ! clients_find_voter || ! etcd_ctl "$VOTER" role list >"$SCRATCH_DIR/roles"; then return 1; fi
-    while read -r role; do
-        name=${role#client:}
-        if [ "$name" != "$role" ] && ! clients_is_declared "$name" "$list"; then clients_delete "$name" || return 1; fi
-    done <"$SCRATCH_DIR/roles"
-    while read -r kind name password; do
-        if [ "$kind" = user ]; then clients_ensure "$name" "$password" || return 1; fi
-    done <"$list"
+    clients_find_voter && etcd_ctl "$VOTER" role list >"$SCRATCH_DIR/roles" && clients_delete_undeclared || return 1
+    if [ -e "$CLIENTS" ]; then clients_ensure_changed || return 1; fi
     if revocation_record && logins_record; then return 0; fi
     CTL_ERROR="etcd has them, but the cluster state could not be updated: $KUBE_ERROR"
     return 1
@@ -41,9 +33,21 @@ clients_find_voter() {
     [ -n "$ordinal" ] && VOTER=$(pod_client_url "$ordinal")
 }
 
-# clients_is_declared NAME LIST: whether the list declares this user.
-clients_is_declared() {
-    awk -v name="$1" '$1 == "user" && $2 == name { found = 1 } END { exit !found }' "$2"
+# clients_delete_undeclared: deletes the managed users that the list does not have.
+clients_delete_undeclared() {
+    local name list="$CLIENTS"
+    if [ ! -e "$list" ]; then list=/dev/null; fi
+    awk 'pass == "" && $1 == "user" { declared[$2] = 1 } pass == "roles" && sub(/^client:/, "") && !($0 in declared)' \
+        "$list" pass=roles "$SCRATCH_DIR/roles" >"$SCRATCH_DIR/undeclared"
+    while read -r name; do clients_delete "$name" || return 1; done <"$SCRATCH_DIR/undeclared"
+}
+
+# clients_ensure_changed: applies the declarations that etcd is not known to have.
+clients_ensure_changed() {
+    local name password
+    applied_list_changed "$CLIENTS" >"$SCRATCH_DIR/changed" || return 1
+    while read -r name password; do clients_ensure "$name" "$password" || return 1; done <"$SCRATCH_DIR/changed"
+    applied_record
 }
 
 # clients_begin_revocation: call it before any step that takes access away. Fails with CTL_ERROR.
@@ -77,27 +81,35 @@ clients_is_not_found() {
 # clients_ensure NAME PASSWORD: ensures the role, its permissions, the user and its role grants, in that order.
 clients_ensure() {
     local roles
-    if ! grep -Fqx -e "client:$1" "$SCRATCH_DIR/roles"; then etcd_ctl "$VOTER" role add "client:$1" >/dev/null || return 1; fi
-    clients_sync_permissions "$1" || return 1
-    if ! etcd_ctl "$VOTER" user get "$1" >"$SCRATCH_DIR/user"; then
-        if ! clients_is_not_found user || ! clients_add_user "$1" "$2"; then return 1; fi
-        : >"$SCRATCH_DIR/user"
-        log "created user $1"
+    : >"$SCRATCH_DIR/role"
+    : >"$SCRATCH_DIR/user"
+    if grep -Fqx -e "client:$1" "$SCRATCH_DIR/roles"; then
+        etcd_ctl "$VOTER" role get "client:$1" -w json >"$SCRATCH_DIR/role" && clients_sync_permissions "$1" || return 1
+        clients_read_user "$1" || { clients_is_not_found user && clients_add_user "$1" "$2"; } || return 1
+    else
+        etcd_ctl "$VOTER" role add "client:$1" >/dev/null && clients_sync_permissions "$1" || return 1
+        clients_add_user "$1" "$2" || { text_contains 'already exists' "$CTL_ERROR" && clients_read_user "$1"; } || return 1
     fi
     roles=" $(sed -n 's/^Roles: *//p' "$SCRATCH_DIR/user") "
     clients_set_role "$1" "client:$1" yes "$roles" || return 1
     clients_set_role "$1" root "$(clients_is_admin "$1" && echo yes)" "$roles"
 }
 
+# clients_read_user NAME: writes the user's roles to the scratch file `user`.
+clients_read_user() {
+    etcd_ctl "$VOTER" user get "$1" >"$SCRATCH_DIR/user"
+}
+
 # clients_add_user NAME PASSWORD: creates the user. The password goes through stdin to stay out of the process list.
 clients_add_user() {
     if [ "$2" = '-' ]; then
-        etcd_ctl "$VOTER" user add "$1" --no-password >/dev/null
+        etcd_ctl "$VOTER" user add "$1" --no-password >/dev/null || return 1
     else
-        etcd_ctl "$VOTER" user add "$1" --interactive=false >/dev/null <<PASSWORD
+        etcd_ctl "$VOTER" user add "$1" --interactive=false >/dev/null <<PASSWORD || return 1
 $2
 PASSWORD
     fi
+    log "created user $1"
 }
 
 # clients_set_role NAME ROLE DESIRED ROLES: grants ROLE if DESIRED is yes and revokes it if empty. ROLES are the current roles.
@@ -112,11 +124,10 @@ clients_set_role() {
     fi
 }
 
-# clients_sync_permissions NAME: gives the user's role the declared permissions. It grants before it revokes, so that a permission that
-# stays is never interrupted.
+# clients_sync_permissions NAME: gives the role in the scratch file `role` the declared permissions. It grants before it revokes, so that
+# a permission that stays is never interrupted.
 clients_sync_permissions() {
     local permission key end
-    etcd_ctl "$VOTER" role get "client:$1" -w json >"$SCRATCH_DIR/role" || return 1
     clients_parse_permissions <"$SCRATCH_DIR/role" >"$SCRATCH_DIR/granted"
     awk -v name="$1" '$1 == "grant" && $2 == name { print $3, $4, $5 }' "$CLIENTS" >"$SCRATCH_DIR/declared"
     if ! clients_is_admin "$1" && ! grants_cover "$SCRATCH_DIR/declared" "$SCRATCH_DIR/granted"; then clients_begin_revocation || return 1; fi

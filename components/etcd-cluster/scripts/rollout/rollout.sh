@@ -55,6 +55,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/rollout/survey.sh"
 . "$SCRIPTS_DIR/rollout/certificate.sh"
 . "$SCRIPTS_DIR/rollout/grants.sh"
+. "$SCRIPTS_DIR/rollout/applied.sh"
 . "$SCRIPTS_DIR/rollout/clients.sh"
 . "$SCRIPTS_DIR/rollout/volumes.sh"
 . "$SCRIPTS_DIR/rollout/metadata.sh"
