@@ -6,6 +6,7 @@ import { gunzipSync } from "zlib";
 
 import {
     CONTENT,
+    COPY,
     DIRECTORY,
     fingerprintOf,
     KEY,
@@ -29,7 +30,7 @@ const fact = (shell: Shell, key: string) => new RegExp(`^${key} (.*)$`, "m").exe
 
 /** Runs copy.sh, and returns its failure message. */
 function failure(shell: Shell, faults = "", code = "") {
-    const { status, said } = shell.run(`${rclone(faults)}\n${code}\nmain`);
+    const { status, said } = shell.run(`${rclone(faults)}\n${code}\n${COPY}`);
     assert.equal(status, 1, said);
     return shell.file("verdict")!;
 }
@@ -43,7 +44,7 @@ describe("the stored file", () => {
     ] as const) {
         it(`is packed as .db${extension}, and its download is unpacked for the verification`, () => {
             const shell = copying(env);
-            const { status, said } = shell.run(`${rclone()}\nmain`);
+            const { status, said } = shell.run(`${rclone()}\n${COPY}`);
             assert.deepEqual([status, stored(shell)], [0, [`${STEM}.db${extension}`]], said);
 
             const file = fs.readFileSync(path.join(shell.folder, "data", DIRECTORY, `${STEM}.db${extension}`));
@@ -62,6 +63,15 @@ describe("the stored file", () => {
     it("replaces the plain snapshot, so that the work directory holds one copy", () => {
         const { out } = copying({ ...GZIP, ...ENCRYPTED }).run(`${rclone()}\narchive_pack; ls "$WORK_DIR"`);
         assert.deepEqual(out, ["facts", "snapshot.db.gz.enc"]);
+    });
+
+    it("stays uncompressed if rclone finds that it does not shrink", () => {
+        const copies =
+            '*:compress:*) mkdir "$WORK_DIR/compressed"; cp "$SNAPSHOT" "$WORK_DIR/compressed/snapshot.bin" ;;';
+        assert.deepEqual(copying(GZIP).run(`${rclone(copies)}\narchive_pack; ls "$WORK_DIR"`).out, [
+            "facts",
+            "snapshot.db",
+        ]);
     });
 
     it("is encrypted in rclone's crypt format, under its own name", () => {
@@ -87,7 +97,7 @@ describe("the stored file", () => {
 
     it("is not uploaded if packing fails or times out", () => {
         for (const [faults, code, why] of [
-            ["", "gzip() { return 143; }", "cannot compress the snapshot (timed out)"],
+            ["*:compress:*) return 143 ;;", "", "cannot compress the snapshot (timed out)"],
             ["*' sealed:'*) denied ;;", "", "cannot encrypt the snapshot (denied)"],
         ]) {
             const shell = copying({ ...GZIP, ...ENCRYPTED });
@@ -171,7 +181,7 @@ describe("retention of packed backups", () => {
     }
     function copy(env: Record<string, string> = {}) {
         const shell = storing(copying(env), [...foreign, ...snapshots, manifests[3]!]);
-        assert.equal(shell.run(`${rclone()}\nmain`).status, 0);
+        assert.equal(shell.run(`${rclone()}\n${COPY}`).status, 0);
         return stored(shell);
     }
     const current = [`${STEM}.db.gz.enc`, `${STEM}.json`];
@@ -196,7 +206,7 @@ describe("compression of a large snapshot", () => {
         const extension = (source: string, mebibytes: number) =>
             step("backup/copy").with({ COMPRESSION: "gzip" }).run(`
                 dd if=${source} of="$SNAPSHOT" bs=1M count=${mebibytes} iflag=fullblock 2>/dev/null
-                archive_run() { :; }
+                archive_compress() { touch "$SNAPSHOT.gz"; }
                 archive_pack
                 rm "$SNAPSHOT"
                 echo "db$(facts_get extension)"`).out;

@@ -1,8 +1,12 @@
 // backup/copy.sh, with a fake store.
 import assert from "node:assert/strict";
+import { createHash } from "crypto";
+import * as fs from "fs";
+import * as path from "path";
 
 import {
     CONTENT,
+    COPY,
     DIRECTORY,
     FAILURE_HINT,
     rclone,
@@ -20,10 +24,33 @@ const NO_BACKUP = "It does not count as a backup";
 function runCopy(faults = "", existing: string[] = []) {
     const shell = step("backup/copy", SAVED).has("work/snapshot.db", CONTENT);
     existing.forEach((name) => shell.has(`data/${DIRECTORY}/${name}`));
-    const { status } = shell.run(`${rclone(faults)}\nmain`);
+    const { status } = shell.run(`${rclone(faults)}\n${COPY}`);
     return { status, verdict: shell.file("verdict"), stored: stored(shell) };
 }
 const done = (...others: string[]) => ({ status: 0, verdict: undefined, stored: [...others, NAME] });
+
+describe("the snapshot's hash", () => {
+    const sha256 = (bytes: Buffer) => createHash("sha256").update(bytes).digest();
+    const database = Buffer.alloc(512, "x");
+    const complete = Buffer.concat([database, sha256(database)]);
+
+    function copy(snapshot: Buffer) {
+        const shell = step("backup/copy", { ...SAVED, sha256: "", source: "follower", size: String(snapshot.length) });
+        fs.writeFileSync(path.join(shell.folder, "work/snapshot.db"), snapshot);
+        const { out } = shell.run(`${rclone()}\nmain; facts_get sha256`);
+        return [shell.file("verdict") ?? out.at(-1), stored(shell)];
+    }
+
+    it("is recorded for the manifest", () => {
+        assert.deepEqual(copy(complete), [sha256(complete).toString("hex"), [NAME]]);
+    });
+
+    it("keeps a truncated or damaged snapshot out of the store", () => {
+        const verdict = `save: the snapshot from follower does not match its hash, and was not uploaded. ${FAILURE_HINT}`;
+        assert.deepEqual(copy(database), [verdict, []]);
+        assert.deepEqual(copy(Buffer.from(complete).fill("y", 0, 1)), [verdict, []]);
+    });
+});
 
 describe("the snapshot upload", () => {
     it("goes to the cluster's directory, which need not exist yet", () => {

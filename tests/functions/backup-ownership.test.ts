@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
-import { CONTENT, SAVED, step } from "../support/shell/backup-step";
+import { CONTENT, COPY, SAVED, step } from "../support/shell/backup-step";
 
 const FORBIDDEN = "KUBE_ERROR=forbidden; return 1";
 const patch = (suspend: boolean) =>
@@ -43,7 +43,7 @@ for (const [script, outcome] of [
                 kube() { echo "$*" >&3; ${kube}; }
                 delete_abandoned() { :; }
                 store_put() { echo writes; exit; }
-                main`);
+                ${COPY}`);
             return [status, ...out, shell.file("verdict")].filter((each) => each !== undefined);
         }
 

@@ -1,14 +1,11 @@
-// backup/save.sh with a complete, a missing and a truncated snapshot.
+// backup/save.sh with a complete, a missing and an unreadable snapshot.
 import assert from "node:assert/strict";
-import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
 import { FAILURE_HINT, SAVED, step } from "../support/shell/backup-step";
 
-const sha256 = (bytes: Buffer) => createHash("sha256").update(bytes).digest();
-const DATABASE = Buffer.alloc(512, "x");
-const COMPLETE = Buffer.concat([DATABASE, sha256(DATABASE)]);
+const COMPLETE = Buffer.alloc(544, "x");
 
 function runSave(sent?: Buffer) {
     const shell = step("backup/save");
@@ -19,7 +16,7 @@ function runSave(sent?: Buffer) {
         source_await() { SOURCE=follower CLUSTER=a1; }
         source_check_free_space() { :; }
         source_save_snapshot() { CTL_ERROR=refused; cp "$DATA_ROOT/sent" "$SNAPSHOT"; }
-        etcdutl() { echo 'f00d, 27, 5, 544 B'; }
+        etcdutl() { [ -s "$SNAPSHOT" ] && echo 'f00d, 27, 5, 544 B' || { echo 'Error: invalid database' >&2; return 1; }; }
         main`);
     const facts = shell
         .file("work/facts")!
@@ -30,15 +27,7 @@ function runSave(sent?: Buffer) {
 
 describe("saving a snapshot", () => {
     it("records its facts for the later steps", () => {
-        const facts = [
-            "source follower",
-            "cluster a1",
-            `pod ${SAVED.pod}`,
-            "size 544",
-            `sha256 ${sha256(COMPLETE).toString("hex")}`,
-            "revision 27",
-            "keys 5",
-        ];
+        const facts = ["source follower", "cluster a1", `pod ${SAVED.pod}`, "size 544", "revision 27", "keys 5"];
         assert.deepEqual(runSave(COMPLETE), { status: 0, verdict: undefined, facts });
     });
 
@@ -47,8 +36,8 @@ describe("saving a snapshot", () => {
         assert.deepEqual(runSave(), { status: 1, verdict, facts: [] });
     });
 
-    it("fails when the snapshot is truncated", () => {
-        const verdict = `save: /work/snapshot.db has no hash at its end: it is truncated or not a snapshot. The snapshot came from follower and was not uploaded. ${FAILURE_HINT}`;
-        assert.deepEqual(runSave(DATABASE), { status: 1, verdict, facts: [] });
+    it("fails when the snapshot cannot be read", () => {
+        const verdict = `save: the snapshot from follower cannot be read, and was not uploaded: Error: invalid database. ${FAILURE_HINT}`;
+        assert.deepEqual(runSave(Buffer.alloc(0)), { status: 1, verdict, facts: [] });
     });
 });

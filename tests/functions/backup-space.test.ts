@@ -35,7 +35,7 @@ function run({ script = "copy", capacity = 4, faults = "", env = {}, existing = 
     }
     const full = `*--immutable*)
         if [ "$(find . -name '*.db' | wc -l)" -lt ${capacity} ]; then works "$@"; else echo 'no space left on device' >&2; false; fi ;;`;
-    const { status } = shell.run(`${rclone(faults + full)}\nevent_emit() { :; }\nmain`);
+    const { status } = shell.run(`${rclone(faults + full)}\nevent_emit() { :; }\nrecord_hash() { :; }\nmain`);
     const left = stored(shell).flatMap((name) => /^(.*)\.db$/.exec(name)?.[1] ?? []);
     return { status, left, verdict: shell.file("verdict") ?? "" };
 }

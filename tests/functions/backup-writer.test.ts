@@ -1,7 +1,7 @@
 // backup/lib/writer.sh, as copy.sh uses it: only one cluster writes to a directory of a bucket.
 import assert from "node:assert/strict";
 
-import { CONTENT, DIRECTORY, rclone, SAVED, STEM, stemOf, step, stored } from "../support/shell/backup-step";
+import { CONTENT, COPY, DIRECTORY, rclone, SAVED, STEM, stemOf, step, stored } from "../support/shell/backup-step";
 
 const ABANDONED = `${stemOf(20)}.db`;
 
@@ -22,7 +22,7 @@ function upload({ ca, namespace, uid }: Place, record?: string, faults = "") {
     }
     shell.run(`${rclone(`${faults}\n*/writer\\ *) if [ -e "$3" ]; then works "$@"; fi ;;`)}
         kube() { if [ "$1" = get ]; then ${uid ? `echo ConfigMap ${uid}` : "return 1"}; fi; }
-        main`);
+        ${COPY}`);
     const snapshots = stored(shell).filter((name) => name !== "writer");
     return { snapshots, verdict: shell.file("verdict"), record: shell.file(`data/${DIRECTORY}/writer`) };
 }

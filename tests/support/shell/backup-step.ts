@@ -12,7 +12,7 @@ export const stemOf = (day: number) => `202611${day}T030000Z-${day}-${UID}`;
 /** The SHA-256 of a file that `Shell.has` wrote with that text. */
 export const sha256Of = (text: string) => createHash("sha256").update(`${text}\n`).digest("hex");
 
-/** The current backup. SAVED holds the facts that save.sh recorded for it. */
+/** The current backup. SAVED holds its facts before the upload. */
 export const STEM = stemOf(27);
 export const CONTENT = "the backup";
 export const SAVED = {
@@ -23,6 +23,8 @@ export const SAVED = {
     size: "11",
     sha256: sha256Of(CONTENT),
 };
+/** Runs copy.sh on CONTENT, which does not end with its hash. */
+export const COPY = "record_hash() { :; }; main";
 /** The cluster's directory in the store. The `rclone` stub keeps it below the shell's "data". */
 export const DIRECTORY = "store:bucket/set/a1";
 
@@ -84,6 +86,7 @@ export const rclone = (faults = "") => `
             from=$to to=$each
         done
         case "$from $to" in
+            *' :compress:'*) mkdir "$WORK_DIR/compressed" && gzip <"$from" >"$WORK_DIR/compressed/snapshot.size.gz"; return ;;
             'obscure -') echo "obscured $(cat)"; return ;;
             *' sealed:'*) { echo "$RCLONE_CONFIG_SEALED_PASSWORD"; cat "$from"; } >"$(sealed_path "$to")"; return ;;
             sealed:*)
@@ -96,6 +99,7 @@ export const rclone = (faults = "") => `
             'copy '*) for each in $(cat "$6"); do mkdir -p "$to/\${each%/*}" && cp "$from$each" "$to/$each"; done ;;
             copyto*) mkdir -p "\${to%/*}" && cp "$from" "$to" ;;
             hashsum*) sha256sum ;;
+            'cat --count') head -c "$3" "$to" ;;
             cat*) cat "$to" ;;
             deletefile*) rm "$to" ;;
             'lsf --recursive') cd "$to" && find * -type f ;;

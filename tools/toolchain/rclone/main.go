@@ -1,8 +1,9 @@
-// rclone with the parts of it that backups use: its command line, the three clouds, the local disk and encryption.
+// rclone with the parts of it that backups use: its command line, the three clouds, the local disk, compression and encryption.
 package main
 
 import (
 	_ "github.com/rclone/rclone/backend/azureblob"
+	_ "github.com/rclone/rclone/backend/compress"
 	_ "github.com/rclone/rclone/backend/crypt"
 	_ "github.com/rclone/rclone/backend/googlecloudstorage"
 	_ "github.com/rclone/rclone/backend/local"

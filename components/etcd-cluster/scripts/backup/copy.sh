@@ -1,6 +1,6 @@
 #!/bin/sh
-# Backup step 2 (see lib/step.sh): compresses, encrypts and uploads the snapshot, and reads it back. The next step restores the
-# downloaded copy, because a store may report success and still keep different bytes.
+# Backup step 2 (see lib/step.sh): checks, compresses, encrypts and uploads the snapshot, and reads it back. The next step restores
+# the downloaded copy, because a store may report success and still keep different bytes.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -34,6 +34,7 @@ main() {
     fi
     writer_check
     if store_may_delete; then delete_abandoned "$(step_backup_name)"; fi
+    record_hash
     archive_pack
     name=$(step_backup_file)
     file=$SNAPSHOT$(facts_get extension)
@@ -52,6 +53,19 @@ main() {
         step_fail read-back "the store returned $(stat -c %s "$SNAPSHOT") bytes with SHA-256 $sum for $name, but the upload had $(facts_get size) bytes with $(facts_get sha256). It does not count as a backup. Do not trust this store. $FAILURE_HINT"
     fi
     log 'the download matches the upload'
+}
+
+# record_hash: records the snapshot's SHA-256, or fails the step unless it ends with the hash of its content.
+record_hash() {
+    local whole content
+    archive_sha256 <"$SNAPSHOT" >"$SCRATCH_DIR/sha256" &
+    whole=$!
+    content=$(rclone --config '' cat --count $(($(facts_get size) - 32)) "$SNAPSHOT" | archive_sha256)
+    wait "$whole"
+    if [ "$content" != "$(tail -c 32 "$SNAPSHOT" | hexdump -v -e '/1 "%02x"')" ]; then
+        step_fail save "the snapshot from $(facts_get source) does not match its hash, and was not uploaded. $FAILURE_HINT"
+    fi
+    facts_set sha256 "$(cat "$SCRATCH_DIR/sha256")"
 }
 
 # delete_abandoned NAME: deletes unverified snapshots of earlier runs, which would fill the store if every run failed. Each snapshot is

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Backup step 1 (see lib/step.sh): takes a snapshot from a follower and checks its integrity.
+# Backup step 1 (see lib/step.sh): takes a snapshot from a follower and checks its structure. copy.sh checks its hash.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -26,7 +26,6 @@ TAKEN=${TAKEN:-}                          # overrides the time in the name, so t
 
 # main: saves one snapshot in the work directory.
 main() {
-    local problem
     step_begin
     source_await
     source_check_free_space
@@ -36,8 +35,9 @@ main() {
     if ! source_save_snapshot; then
         step_fail save "cannot save a snapshot from $SOURCE: $CTL_ERROR. $FAILURE_HINT"
     fi
-    problem=$(snapshot_check "$SNAPSHOT")
-    if [ -n "$problem" ]; then step_fail save "$problem. The snapshot came from $SOURCE and was not uploaded. $FAILURE_HINT"; fi
+    if ! snapshot_read_status "$SNAPSHOT"; then
+        step_fail save "the snapshot from $SOURCE cannot be read, and was not uploaded: $(snapshot_error_line "$SCRATCH_DIR/snapshot-error"). $FAILURE_HINT"
+    fi
     record_snapshot
     log "saved $(facts_get size) bytes, revision $(facts_get revision), $(facts_get keys) keys"
 }
@@ -48,7 +48,6 @@ record_snapshot() {
     facts_set cluster "$CLUSTER"
     facts_set pod "$POD_UID"
     facts_set size "$(stat -c %s "$SNAPSHOT")"
-    facts_set sha256 "$(sha256sum "$SNAPSHOT" | cut -c 1-64)"
     facts_set revision "$(awk -F ', ' 'NF > 2 { print $2; exit }' "$STATE_DIR/snapshot-status")"
     facts_set keys "$(awk -F ', ' 'NF > 2 { print $3; exit }' "$STATE_DIR/snapshot-status")"
 }

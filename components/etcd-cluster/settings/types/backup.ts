@@ -75,7 +75,7 @@ export interface EtcdBackup {
     serviceAccountAnnotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /** URL of an HTTP proxy for the store, such as `http://proxy.example.org:3128`. */
     proxy?: pulumi.Input<string>;
-    /** Defaults to `gzip`. Above 64 MiB, a snapshot whose samples do not shrink by a fifth is stored as it is. */
+    /** Defaults to `gzip`. A snapshot whose samples hardly shrink is stored as it is. */
     compression?: pulumi.Input<EtcdBackupCompression>;
     /**
      * Name of a Secret whose entry `key` encrypts the snapshots before they are uploaded. Its other entries are previous keys,

@@ -54,10 +54,8 @@ archive_use_key() {
 # archive_pack: replaces SNAPSHOT with the file to store, and records its `extension` and the `fingerprint` of its key.
 archive_pack() {
     local extension=''
-    if [ "${COMPRESSION:-none}" = gzip ] && archive_is_worth_compressing; then
-        archive_run room 'cannot compress the snapshot' gzip -1 "$SNAPSHOT"
-        extension=.gz
-    fi
+    if [ "${COMPRESSION:-none}" = gzip ] && archive_is_worth_compressing; then archive_compress; fi
+    if [ -e "$SNAPSHOT.gz" ]; then extension=.gz; fi
     if [ -n "${ENCRYPTED_WITH:-}" ]; then
         archive_use_key "$KEY_DIR/key"
         archive_run room 'cannot encrypt the snapshot' rclone --config '' copyto "$SNAPSHOT$extension" "sealed:${SNAPSHOT##*/}$extension"
@@ -68,8 +66,20 @@ archive_pack() {
     facts_set extension "$extension"
 }
 
+# archive_compress: replaces SNAPSHOT with SNAPSHOT.gz, unless rclone finds that its start does not shrink. rclone's backend for this is
+# experimental, but several times as fast as busybox, and each backup is unpacked by busybox before it counts.
+archive_compress() {
+    local file directory="$WORK_DIR/compressed"
+    archive_run room 'cannot compress the snapshot' rclone --config '' --compress-remote="$directory" --compress-mode=gzip --compress-level=1 \
+        copyto "$SNAPSHOT" :compress:snapshot
+    for file in "$directory"/*.gz; do
+        if [ -e "$file" ]; then mv "$file" "$SNAPSHOT.gz" && rm "$SNAPSHOT"; fi
+    done
+    rm -r "$directory"
+}
+
 # archive_is_worth_compressing: whether SNAPSHOT is small, or four samples of 1 MiB shrink by a fifth. On values that are already
-# compressed or encrypted, busybox gzip gains nothing and takes minutes per gigabyte.
+# compressed or encrypted, gzip gains nothing and slows down each restore.
 archive_is_worth_compressing() {
     local mebibytes part packed
     mebibytes=$(($(stat -c %s "$SNAPSHOT") / 1048576))
