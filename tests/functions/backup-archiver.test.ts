@@ -1,13 +1,14 @@
 // The scripts that start the archiver and its rclone. The archive tier runs them with the real rclone and Node.js.
 import assert from "node:assert/strict";
 
+import { SCRIPTS } from "../../tools/support/scripts";
 import { fingerprintOf, KEY, step } from "../support/shell/backup-step";
 
 describe("the archiver's launcher", () => {
     it("replaces itself with Node.js unless it is PID 1", () => {
         const shell = step("backup/archiver").has("data/node", '#!/bin/sh\necho "$$ $*"');
         const { out } = shell.run('chmod +x "$DATA_ROOT/node"; PATH=$DATA_ROOT:$PATH; echo $$; main record');
-        assert.deepEqual(out, [out[0], `${out[0]} --max-semi-space-size=2 /archiver/main.js record`]);
+        assert.deepEqual(out, [out[0], `${out[0]} --max-semi-space-size=2 ${SCRIPTS}/archiver/main.js record`]);
     });
 
     it("ends an attached query when its input closes, and otherwise passes on its status", () => {

@@ -4,7 +4,7 @@ import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
-import { scriptsFor, type Workload } from "../../components/etcd-cluster/resources/shared/scripts";
+import { jobScripts, scriptsFor } from "../../components/etcd-cluster/resources/shared/scripts";
 import { isEntryPoint, scriptNames, SCRIPTS, sourcedBy } from "../../tools/support/scripts";
 import { Shell, voter } from "../support/shell/functions";
 
@@ -211,8 +211,9 @@ describe("every entry point", () => {
         return [...surplus.map((module) => `needs no ${module}`), ...[...needed].map((module) => `lacks ${module}`)];
     });
 
+    const ofMembers = scriptsFor("member");
     rule("is shipped with every file that it names", entryPoints, (file) => {
-        const shipped = scriptsFor(file.includes("/") ? (file.split("/")[0] as Workload) : "member");
+        const shipped = file in ofMembers ? ofMembers : Object.assign({}, ...jobScripts());
         const named = loadedBy(file).flatMap((each) => captures(codeOf(each), /"\$SCRIPTS_DIR\/([^"]+)"/g));
         return [file, ...named].filter((each) => !(each in shipped));
     });

@@ -33,7 +33,7 @@ describe("EtcdCluster", () => {
             "kubernetes:core/v1:ConfigMap etcd-certificates",
             "kubernetes:core/v1:ConfigMap etcd-formation",
             "kubernetes:core/v1:ConfigMap etcd-recovery",
-            ...[scriptsFor("member"), scriptsFor("rollout"), scriptsFor("backup")]
+            ...[scriptsFor("member"), scriptsFor("job")]
                 .map((scripts) => `kubernetes:core/v1:ConfigMap etcd-scripts-${hashOf(scripts)}`)
                 .sort(),
             "kubernetes:core/v1:Secret etcd-jwt-key",
@@ -117,9 +117,8 @@ describe("EtcdCluster", () => {
         const [, registered] = await registerCluster({ defragmentation: "@hourly" });
         const names = (all: Registered[]) => all.map(({ type, name }) => `${type.split(":").at(-1)} ${name}`);
         const extra = names(registered).filter((name) => !names(without).includes(name));
-        const scripts = `ConfigMap etcd-scripts-${hashOf(scriptsFor("defrag"))}`;
         const added = ["CronJob", "Role", "RoleBinding", "ServiceAccount"].map((type) => `${type} etcd-defrag`);
-        assert.deepEqual(extra.sort(), [scripts, ...added].sort());
+        assert.deepEqual(extra.sort(), added);
         const set = (all: Registered[]) => all.find(({ type }) => type.endsWith(":StatefulSet"))!.inputs.spec;
         assert.deepEqual(set(registered), set(without));
     });
@@ -269,7 +268,7 @@ describe("EtcdCluster", () => {
         needed.forEach((name) => assert.ok(clients.includes(name), `the client Service does not wait for ${name}`));
         // ServiceAccount, Role, RoleBinding, NetworkPolicy and PodDisruptionBudget share the name.
         assert.equal(before.filter((name) => name === "etcd").length, 5);
-        // The rollout waits for the StatefulSet, the restore's template, its own scripts and its RBAC objects.
+        // The rollout waits for the StatefulSet, the restore's template and its RBAC objects.
         const rollout = findWorkload(registered, "Job").options.dependsOn;
         const access = ["etcd-rollout", "etcd-rollout", "etcd-rollout"];
         assert.deepEqual(rollout, [
@@ -280,7 +279,6 @@ describe("EtcdCluster", () => {
             "etcd-restore-template",
             "etcd-restore-template",
             ...access,
-            `etcd-scripts-${hashOf(scriptsFor("rollout"))}`,
             "etcd-storage-migration",
             "etcd-storage-size",
         ]);
@@ -389,7 +387,7 @@ describe("EtcdCluster's arguments", () => {
         const [cluster, registered] = await registerCluster({ replicas: 5 }, {}, true);
         assert.equal(await isKnown(cluster.rootPassword), false);
         assert.equal(await isKnown(cluster.initialClusterToken), false);
-        assert.equal(registered.length, 44);
+        assert.equal(registered.length, 43);
         assert.equal((await valueOf(cluster.endpoints)).length, 5);
     });
 });

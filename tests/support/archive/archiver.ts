@@ -194,7 +194,7 @@ export class Site {
     ) {
         this.storeSecrets = path.join(members.directory, "store-secrets");
         Object.entries(store.secrets).forEach(([name, text]) => this.setSecret(name, text));
-        fs.writeFileSync(path.join(members.directory, "main.js"), bundle()["main.js"]!);
+        fs.writeFileSync(path.join(members.directory, "main.js"), bundle()["archiver/main.js"]!);
     }
 
     static async with(options: Options, work: (site: Site) => Promise<void>): Promise<void> {

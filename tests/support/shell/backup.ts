@@ -387,7 +387,7 @@ export class Backup {
 
     private async runProgram(): Promise<number | null> {
         const { image } = this.pod.spec;
-        Object.assign(this.pod.spec, { image: imageWithProgram(bundle()["main.js"]!), script: "program.sh" });
+        Object.assign(this.pod.spec, { image: imageWithProgram(bundle()["archiver/main.js"]!), script: "program.sh" });
         await this.pod.create();
         await waitFor("the archiver's program", () => !this.pod.running, { limit: 150, report: () => this.pod.said });
         this.pod.spec.image = image;

@@ -143,8 +143,8 @@ export function imageWithProgram(program: string): string {
         for (const library of execFileSync("ldd", [process.execPath], { encoding: "utf8" }).match(/\/\S+/g) ?? []) {
             fs.cpSync(library, path.join(nodeImage, library), { dereference: true, force: false });
         }
-        fs.mkdirSync(path.join(nodeImage, "archiver"));
-        fs.writeFileSync(path.join(nodeImage, "archiver/main.js"), program);
+        fs.mkdirSync(path.join(nodeImage, "scripts/archiver"));
+        fs.writeFileSync(path.join(nodeImage, "scripts/archiver/main.js"), program);
         const run = "sh /scripts/backup/archiver.sh";
         fs.writeFileSync(path.join(nodeImage, "scripts/program.sh"), `${run} courier &\n${run} $PROGRAM_ARGS\n`);
     }

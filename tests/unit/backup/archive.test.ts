@@ -64,8 +64,8 @@ describe("continuous backups", () => {
     });
 
     it("ship a program that fits into a ConfigMap and names no path of this machine", () => {
-        assert.ok(Buffer.byteLength(bundle()["main.js"]!) < 2 ** 20 / 4);
-        assert.doesNotMatch(bundle()["main.js"]!, /node_modules|components\//);
+        assert.ok(Buffer.byteLength(bundle()["archiver/main.js"]!) < 2 ** 20 / 4);
+        assert.doesNotMatch(bundle()["archiver/main.js"]!, /node_modules|components\//);
     });
 
     it("are refused with a volume, with etcd 3.4, and with a window that is no duration", () => {

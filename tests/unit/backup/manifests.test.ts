@@ -222,8 +222,8 @@ describe("scheduled backups", () => {
             JSON.stringify(podTemplate(optionsOf(args), scriptsFor("member"), "token"));
         assert.equal(template(TO_S3), template({}));
         assert.ok(Object.keys(scriptsFor("member")).every((file) => !file.includes("backup")));
-        assert.ok(Object.keys(scriptsFor("backup")).includes("backup/save.sh"));
-        assert.notEqual(hashOf(scriptsFor("member")), hashOf(scriptsFor("backup")));
+        assert.ok(Object.keys(scriptsFor("job")).includes("backup/save.sh"));
+        assert.notEqual(hashOf(scriptsFor("member")), hashOf(scriptsFor("job")));
     });
 
     it("are admitted by the NetworkPolicy and selected by no Service", () => {

@@ -1,6 +1,7 @@
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
 // The StatefulSet and its pod template. The defaults are pinned once; the other tests check differences from them.
 import assert from "node:assert/strict";
+import { execFileSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
@@ -93,22 +94,19 @@ describe("the StatefulSet", () => {
     });
 
     it("ships every member script byte for byte, in an immutable ConfigMap", () => {
-        const { metadata, immutable, data } = scriptsConfigMap(optionsOf({}), scriptsFor("member")) as any;
+        const { metadata, immutable, binaryData } = scriptsConfigMap(optionsOf({}), scriptsFor("member")) as any;
         const files = fs
             .readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" })
             .filter((file) => /\.sh$/.test(file) && !/^(backup|defrag|job|migration|replace|rollout)\//.test(file));
         assert.ok(files.includes("member/start.sh"));
         assert.equal(immutable, true);
-        const { configMap } = podOf().volumes.find(({ name }: { name: string }) => name === "scripts");
-        assert.deepEqual([configMap.name, configMap.defaultMode], [metadata.name, 0o555]);
-        assert.deepEqual(configMap.items.pop(), { key: "etcdctl.sh", path: "bin/etcdctl" });
-        assert.deepEqual(configMap.items.map(({ path }: any) => path).sort(), files.sort());
-        for (const { key, path: file } of configMap.items) {
-            assert.equal(data[key], fs.readFileSync(path.join(SCRIPTS, file), "utf8"));
-        }
-        assert.equal(Object.keys(data).length, files.length);
-        const bytes = Buffer.byteLength(JSON.stringify(data));
-        assert.ok(bytes < 500_000, `a ConfigMap holds at most 1 MiB; the scripts are ${bytes} bytes`);
+        const { projected } = podOf().volumes.find(({ name }: { name: string }) => name === "packed-scripts");
+        assert.deepEqual(projected.sources, [{ configMap: { name: metadata.name } }]);
+        const input = Buffer.from(Object.values<string>(binaryData)[0]!, "base64");
+        const tar = (...args: string[]) => execFileSync("tar", args, { input, encoding: "utf8" });
+        assert.deepEqual(tar("-tzf", "-").trim().split("\n"), [...files.sort(), "bin/etcdctl"]);
+        const contents = [...files, "etcdctl.sh"].map((file) => fs.readFileSync(path.join(SCRIPTS, file), "utf8"));
+        assert.equal(tar("-xzOf", "-"), contents.join(""));
         assert.doesNotMatch(
             JSON.stringify(statefulSetOf().spec.template.metadata),
             /#!/,
@@ -211,7 +209,7 @@ describe("the StatefulSet", () => {
             ["datadir", "/var/run/etcd", false],
             ["toolbox", "/toolbox", true],
             ["state", "/state", false],
-            ["scripts", "/scripts", true],
+            ["toolbox", "/scripts", true],
             ["root-password", "/secrets/root-password", true],
             ["tls", "/secrets/tls", true],
             ["jwt-key", "/secrets/jwt-key", true],

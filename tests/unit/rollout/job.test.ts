@@ -99,7 +99,7 @@ describe("the rollout Job", () => {
     it("is not selected as a member and mounts no data", () => {
         const { metadata, spec } = job().spec.template;
         assert.notEqual(metadata.labels.app, LABELS.app);
-        const volumes = ["toolbox", "state", "scripts", "root-password", "tls"];
+        const volumes = ["packed-scripts", "toolbox", "state", "root-password", "tls"];
         assert.deepEqual(
             spec.volumes.map(({ name }: any) => name),
             volumes,

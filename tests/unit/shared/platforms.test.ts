@@ -6,7 +6,7 @@ import { mock } from "node:test";
 
 import { scriptsFor, type Workload } from "../../../components/etcd-cluster/resources/shared/scripts";
 
-const WORKLOADS: Workload[] = ["member", "rollout", "backup", "defrag"];
+const WORKLOADS: Workload[] = ["member", "job"];
 
 /** How a platform differs from Linux. */
 interface Platform {
@@ -53,7 +53,7 @@ describe("the scripts on other platforms", () => {
     for (const [name, platform] of Object.entries(platforms)) {
         it(`are the same with ${name}`, () => {
             const expected = WORKLOADS.map((workload) => Object.entries(scriptsFor(workload)));
-            assert.ok(expected.every((scripts) => scripts.some(([file]) => file === "lib/env.sh")));
+            assert.ok(expected.every((scripts) => scripts.some(([file]) => file.includes("/"))));
             assert.deepEqual(scriptsOn(platform), expected);
         });
     }

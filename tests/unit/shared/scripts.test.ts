@@ -1,11 +1,11 @@
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
-// Each workload mounts its own scripts ConfigMap, so a script change affects only the workloads that run the script.
+// Each script is in one ConfigMap, and a change to a Job's scripts restarts no member.
 import assert from "node:assert/strict";
 import fs from "fs";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
 import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
-import { hashOf, scriptsFor, type Workload } from "../../../components/etcd-cluster/resources/shared/scripts";
+import { hashOf, jobScripts, scriptsFor } from "../../../components/etcd-cluster/resources/shared/scripts";
 import { mockEngine, settled, type Registered } from "../../support/unit/mocks";
 
 const BACKUP = { schedule: "@daily", volume: "claim" };
@@ -18,17 +18,11 @@ const ALL_WORKLOADS: EtcdClusterArgs = {
     replaceLostMemberAfter: "15m",
 };
 
-/** The resources with a pod template, by the workload whose scripts they run. */
-const RESOURCES: Record<Workload, string[]> = {
-    member: ["etcd"],
-    rollout: ["etcd-rollout"],
-    backup: ["etcd-backup", "etcd-backup-gate", "etcd-backup-metrics", "etcd-before-change", "etcd-restore"],
-    defrag: ["etcd-defrag"],
-    replace: ["etcd-repair"],
-    migration: ["etcd-storage"],
-};
-
-const configMapOf = (workload: Workload) => `etcd-scripts-${hashOf(scriptsFor(workload))}`;
+/** The resources with a pod template, other than the StatefulSet. */
+const JOBS = [
+    ...["etcd-rollout", "etcd-backup", "etcd-backup-gate", "etcd-backup-metrics", "etcd-before-change"],
+    ...["etcd-restore", "etcd-defrag", "etcd-repair", "etcd-storage", "etcd-backup-volume"],
+];
 
 /** Registers a cluster as if a comment had been appended to `editedScript`. */
 async function register(args: EtcdClusterArgs, editedScript?: string): Promise<Registered[]> {
@@ -55,59 +49,57 @@ function templateOf(registered: Registered[], name: string) {
     return (spec.jobTemplate?.spec ?? spec).template;
 }
 
+/** The names of the resources that `resource` waits for, directly or through others. */
+function awaitedBy(registered: Registered[], resource: Registered): Set<string> {
+    const names = new Set<string>(resource.options.dependsOn);
+    for (const name of names) {
+        registered
+            .filter((each) => each.name === name)
+            .forEach((each) => each.options.dependsOn?.forEach(names.add, names));
+    }
+    return names;
+}
+
 describe("the scripts ConfigMaps", () => {
-    it("exist only for the workloads that are enabled", async () => {
-        const cases: [EtcdClusterArgs, Workload[]][] = [
-            [{}, ["member", "rollout", "backup"]],
-            [{ backup: BACKUP }, ["member", "rollout", "backup"]],
-            [{ defragmentation: "@hourly" }, ["member", "rollout", "backup", "defrag"]],
-            [{ tlsMigration: { stage: "prepare", from: "off" } }, ["member", "rollout", "backup", "migration"]],
-        ];
-        for (const [args, workloads] of cases) {
+    it("hold each script once, and the archiver's program only in a stack with a store", async () => {
+        const files = jobScripts().flatMap(Object.keys);
+        assert.equal(new Set(files).size, files.length);
+        for (const args of [{}, ALL_WORKLOADS]) {
             const names = (await register(args)).map(({ name }) => name).filter((name) => name.includes("-scripts-"));
-            const program = args.backup ? [`etcd-scripts-${hashOf(bundle())}`] : [];
-            assert.deepEqual(names.sort(), [...workloads.map(configMapOf), ...program].sort());
+            const archives = [...jobScripts(), ...("backup" in args ? [bundle()] : [])];
+            assert.deepEqual(names.sort(), archives.map((scripts) => `etcd-scripts-${hashOf(scripts)}`).sort());
         }
     });
 
     it("are created before the pods that mount them, and hold every script that the pods start", async () => {
         const registered = await register(ALL_WORKLOADS);
-        for (const [workload, names] of Object.entries(RESOURCES) as [Workload, string[]][]) {
-            const configMap = registered.find(({ name }) => name === configMapOf(workload))!;
-            for (const name of names) {
-                assert.ok(withPods(registered, name).options.dependsOn.includes(configMap.name), name);
-                const { spec } = templateOf(registered, name);
-                const volume = spec.volumes.find((each: any) => each.name === "scripts").configMap;
-                assert.equal(volume.name, (configMap.inputs.metadata as any).name, name);
-                for (const [, script] of JSON.stringify(spec).matchAll(/"\/scripts\/([^":]+)"/g)) {
-                    assert.ok(script! in scriptsFor(workload), `${name} does not mount ${script}`);
-                }
+        for (const name of ["etcd", ...JOBS]) {
+            const { spec } = templateOf(registered, name);
+            const { sources } = spec.volumes.find((each: any) => each.name === "packed-scripts").projected;
+            const awaited = awaitedBy(registered, withPods(registered, name));
+            for (const { configMap } of sources) {
+                const resource = registered.find(({ inputs }) => (inputs.metadata as any)?.name === configMap.name)!;
+                assert.ok(awaited.has(resource.name), name);
+            }
+            const shipped = name === "etcd" ? scriptsFor("member") : Object.assign({}, ...jobScripts());
+            for (const [, script] of JSON.stringify(spec).matchAll(/"\/scripts\/([^":]+)"/g)) {
+                assert.ok(script! in shipped, `${name} does not mount ${script}`);
             }
         }
     });
 
-    const { member, rollout, backup, defrag, replace, migration } = RESOURCES;
-    const edits: [what: string, script: string, changed: string[]][] = [
-        ["a rollout script", "rollout/rollout.sh", rollout],
-        ["a backup script", "backup/save.sh", backup],
-        ["a defragmentation script", "defrag/defragment.sh", defrag],
-        ["a script that the Jobs share", "job/event.sh", [...rollout, ...backup, ...defrag, ...replace, ...migration]],
-    ];
-
     async function changedBy(script: string): Promise<string[]> {
         const [before, after] = [await register(ALL_WORKLOADS), await register(ALL_WORKLOADS, script)];
-        return Object.values(RESOURCES)
-            .flat()
-            .filter((name) => JSON.stringify(templateOf(before, name)) !== JSON.stringify(templateOf(after, name)));
+        return ["etcd", ...JOBS].filter(
+            (name) => JSON.stringify(templateOf(before, name)) !== JSON.stringify(templateOf(after, name)),
+        );
     }
 
-    for (const [what, script, changed] of edits) {
-        it(`leave the members' pod template unchanged when ${what} changes`, async () => {
-            assert.deepEqual(await changedBy(script), changed);
-        });
-    }
+    it("leave the members' pod template unchanged when a Job's script changes", async () => {
+        assert.deepEqual(await changedBy("backup/save.sh"), JOBS);
+    });
 
     it("restart the members through a new rollout Job when a member script changes", async () => {
-        assert.deepEqual(await changedBy("member/start.sh"), [...member, ...rollout]);
+        assert.deepEqual(await changedBy("member/start.sh"), ["etcd", ...JOBS]);
     });
 });

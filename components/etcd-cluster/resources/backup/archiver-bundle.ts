@@ -5,16 +5,14 @@ import { createRequire } from "module";
 import * as path from "path";
 
 import type { Options } from "../../settings/options";
-import { scriptsVolume, type Scripts } from "../shared/scripts";
-
-export const PROGRAM_MOUNT = { name: "archiver", mountPath: "/archiver", readOnly: true };
+import { jobScripts, scriptsVolume, type Scripts } from "../shared/scripts";
 
 let files: Scripts | undefined;
 
 /** esbuild is loaded only by stacks that use the archive. Without comments, the result holds no path of this machine. */
 export function bundle(): Scripts {
     files ??= {
-        "main.js": (createRequire(__filename)("esbuild") as typeof esbuild).buildSync({
+        "archiver/main.js": (createRequire(__filename)("esbuild") as typeof esbuild).buildSync({
             entryPoints: [path.join(__dirname, "../../../../archiver/main")],
             // A Pulumi package has its dependencies in components/, where archiver/ would not look for them.
             nodePaths: createRequire(__filename).resolve.paths("protobufjs")!,
@@ -31,7 +29,6 @@ export function bundle(): Scripts {
     return files;
 }
 
-export const programVolume = (options: Options): k8s.types.input.core.v1.Volume => ({
-    ...scriptsVolume(options, bundle()),
-    name: PROGRAM_MOUNT.name,
-});
+/** The Jobs' volume of scripts, with the program. */
+export const programVolume = (options: Options): k8s.types.input.core.v1.Volume =>
+    scriptsVolume(options, [...jobScripts(), bundle()]);

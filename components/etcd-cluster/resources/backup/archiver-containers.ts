@@ -5,7 +5,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { ARCHIVER_SCRIPT } from "../../../../archiver/contract";
 import { initContainers, scriptCommand } from "../pods/pod";
 import type { Variables } from "../pods/variables";
-import { PROGRAM_MOUNT } from "./archiver-bundle";
 import { etcdImageContainer, storeContainer, type RestoringOptions, type StoreOptions } from "./store-pod";
 
 type Container = k8s.types.input.core.v1.Container;
@@ -61,6 +60,5 @@ function running(options: StoreOptions, command: string, container: Container): 
         ...container,
         image: options.images.node,
         command: [...scriptCommand(ARCHIVER_SCRIPT), command],
-        volumeMounts: [...(container.volumeMounts as k8s.types.input.core.v1.VolumeMount[]), PROGRAM_MOUNT],
     };
 }

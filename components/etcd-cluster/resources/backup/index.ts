@@ -9,7 +9,7 @@ import { needsRestoreJob } from "../recovery/request";
 import { allOf, type After, type Context, type Stage } from "../shared/context";
 import { unforcedMetadata, WRITTEN_BY_PODS } from "../shared/metadata";
 import { registerAccess } from "../shared/rbac";
-import { registerFiles, registerScripts } from "../shared/scripts";
+import { registerScripts } from "../shared/scripts";
 import { registerArchiver } from "./archiver";
 import { bundle } from "./archiver-bundle";
 import { backupCronJob } from "./cron-job";
@@ -51,9 +51,9 @@ export function registerBackups(
     later: () => After<"rolledOut">,
 ): After<"backupPrepared" | "storeChecked" | "backedUp" | "restorable"> {
     const { name, options, parent } = context;
-    const backupPrepared = [registerScripts(context, "backup")];
+    const backupPrepared: pulumi.Resource[] = [];
     if (options.layout.backup ?? options.layout.recoverStore) {
-        backupPrepared.push(registerFiles(context, bundle()));
+        backupPrepared.push(registerScripts(context, bundle()));
     }
     const identity = identityPolicy(options);
     if (identity) {
@@ -70,7 +70,7 @@ export function registerBackups(
     );
     if (mayOwnVolume(options)) {
         backupPrepared.push(
-            registerJob(context, "backup-volume", backupVolumeJob(options, token), [...backupPrepared]),
+            registerJob(context, "backup-volume", backupVolumeJob(options, token), allOf({ ...after, backupPrepared })),
         );
     }
     const dependsOn = allOf({ ...after, backupPrepared });

@@ -14,7 +14,7 @@ import { initContainers, podSecurity, scriptEnvironment } from "../pods/pod";
 import { jobTemplate } from "../pods/templates";
 import { podVolumes, scriptMounts } from "../pods/volumes";
 import { annotationsOf, FORCED, metadata, NOT_AWAITED } from "../shared/metadata";
-import { scriptsFor } from "../shared/scripts";
+import { jobScripts } from "../shared/scripts";
 import { withBackup, type StoreOptions } from "./store-pod";
 
 const RESULTS: k8s.types.input.core.v1.VolumeMount = { name: "results", mountPath: "/results", readOnly: true };
@@ -62,7 +62,7 @@ function metricsPod(options: StoreOptions, token: pulumi.Input<string>): k8s.typ
             initContainers: [toolbox!],
             containers: [container],
             volumes: [
-                ...podVolumes(options, scriptsFor("backup"), scriptMounts),
+                ...podVolumes(options, jobScripts(), scriptMounts),
                 { name: RESULTS.name, configMap: { name: names.backup } },
             ],
         },

@@ -16,7 +16,7 @@ import { scriptContainer, type JobPod } from "../pods/job-pod";
 import { jobEnvironment, POD_UID, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
 import { variableOf, variables, type Variables } from "../pods/variables";
 import { scriptMounts, TOKEN_MOUNT, tokenVolume } from "../pods/volumes";
-import { PROGRAM_MOUNT, programVolume } from "./archiver-bundle";
+import { programVolume } from "./archiver-bundle";
 import { courier, programContainer, programTools } from "./archiver-containers";
 import {
     backupAccount,
@@ -134,7 +134,7 @@ function fetchingPart(options: PodOptions, env: Variables): Partial<JobPod> {
     // The replay needs no login.
     const replay = {
         ...programContainer(reading, "replay", "restore", [...env, ...stores]),
-        volumeMounts: [...scriptMounts, WORK, PROGRAM_MOUNT],
+        volumeMounts: [...scriptMounts, WORK],
     };
     return {
         initContainers: programTools(reading),

@@ -9,7 +9,7 @@ import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
 import { awaitedJob, backgroundJob, resumableJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment } from "../pods/pod";
 import { scriptMounts } from "../pods/volumes";
-import { PROGRAM_MOUNT, programVolume } from "./archiver-bundle";
+import { programVolume } from "./archiver-bundle";
 import { courier, programContainer, storeTools } from "./archiver-containers";
 import {
     backupAccount,
@@ -64,7 +64,7 @@ export function backupListJob(options: Options, token: pulumi.Input<string>): k8
         // It needs no login.
         const reader = {
             ...programContainer(plain, LISTING_CONTAINER, "idle", env),
-            volumeMounts: [...scriptMounts, WORK, PROGRAM_MOUNT],
+            volumeMounts: [...scriptMounts, WORK],
         };
         const spec = {
             serviceAccountName: backupAccount(plain),

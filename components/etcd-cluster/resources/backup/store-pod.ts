@@ -155,10 +155,7 @@ export function storePod(
         (store) => store.azure && hasIdentity(store),
     );
     const labels: Record<string, string> = usesAzureIdentity ? { "azure.workload.identity/use": "true" } : {};
-    const volumes = [
-        ...volumesOf(options, role, pod),
-        ...storeVolumes(backup, neededMebibytes).map(({ volume }) => volume),
-    ];
+    const volumes = [...volumesOf(options, pod), ...storeVolumes(backup, neededMebibytes).map(({ volume }) => volume)];
     if (!mayOwnVolume(options)) {
         return jobPod(options, role, { ...pod, volumes }, labels);
     }

@@ -1,6 +1,6 @@
 /**
  * Registers the CronJob that returns the databases' unused space to the volumes. scripts/defrag/defragment.sh decides the order
- * and when to skip a member. The CronJob has its own pod template and scripts, so changing it restarts no member.
+ * and when to skip a member. The CronJob has its own pod template, so changing it restarts no member.
  */
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
@@ -18,7 +18,6 @@ import { variables } from "../pods/variables";
 import { rootLoginMounts } from "../pods/volumes";
 import { allOf, type After, type Context } from "../shared/context";
 import { registerAccess } from "../shared/rbac";
-import { registerScripts } from "../shared/scripts";
 import { defragmentationAccess } from "./rbac";
 
 /** The CronJob changes only after the rollout, so that it never gets an etcd image that does not work. */
@@ -31,10 +30,9 @@ export function registerDefragmentation(
     if (options.defragmentation === "off") {
         return;
     }
-    const scripts = registerScripts(context, "defrag");
     const access = registerAccess(`${name}-defrag`, defragmentationAccess(options), parent);
     const manifest = defragmentationCronJob(options, initialClusterToken);
-    new k8s.batch.v1.CronJob(`${name}-defrag`, manifest, { parent, dependsOn: [...allOf(after), scripts, ...access] });
+    new k8s.batch.v1.CronJob(`${name}-defrag`, manifest, { parent, dependsOn: [...allOf(after), ...access] });
 }
 
 /** Longer than nine members take at worst, including the pauses between them. */

@@ -15,7 +15,7 @@ import type { Recovery } from "../recovery/request";
 import { allOf, PERMANENT, type After, type Context, type Stage } from "../shared/context";
 import { protectedDuringJoin } from "../shared/join-protection";
 import { pvcVerbsFor, registerAccess } from "../shared/rbac";
-import { registerScripts, scriptsFor } from "../shared/scripts";
+import { jobScripts, registerScripts, scriptsFor } from "../shared/scripts";
 import { registerVolumes, type Volumes } from "../storage/template";
 import { registerMemberCertificate } from "../tls";
 import type { Certificates } from "../tls/generated-certificates";
@@ -65,10 +65,7 @@ export function registerPrerequisites(
             (ordinal) => new k8s.core.v1.Service(`${name}-stable-${ordinal}`, stableService(options, ordinal), opts),
         ),
         ...registerRootPasswordSecret(context, credentials),
-        registerScripts(context, "member"),
-        ...((options.confirmStorageMigration ?? options.tlsMigration) === undefined
-            ? []
-            : [registerScripts(context, "migration")]),
+        ...jobScripts().map((scripts) => registerScripts(context, scripts)),
         new k8s.core.v1.Secret(jwtKeyName(name, options.jwtKeyGeneration), jwtKey, opts),
         ...registerMemberCertificate(context, certificates),
         clusterState,

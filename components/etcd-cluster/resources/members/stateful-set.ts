@@ -85,7 +85,7 @@ export function podTemplate(
             ...(affinity && { affinity }),
             initContainers: [...initContainers(options), ...ownershipContainers(options)],
             containers: [etcdContainer(options, initialClusterToken, tokenType)],
-            volumes: podVolumes(options, scripts, etcdMounts(options)),
+            volumes: podVolumes(options, [scripts], etcdMounts(options)),
         },
     });
 }

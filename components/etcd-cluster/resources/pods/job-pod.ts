@@ -4,7 +4,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import { archiverLabelsOf, backupLabelsOf, defragmentationLabelsOf, rolloutLabelsOf } from "../../names";
 import { withDefaultResources } from "../../settings/formats/resources";
 import type { Options } from "../../settings/options";
-import { scriptsFor } from "../shared/scripts";
+import { jobScripts } from "../shared/scripts";
 import { initContainers, podSecurity, RESTRICTED, SCRIPT_KEYS, scriptCommand, SMALL } from "./pod";
 import { JOB_POD_KEYS, jobTemplate, type JobPodOptions } from "./templates";
 import { podVolumes, scriptMounts } from "./volumes";
@@ -12,16 +12,16 @@ import { podVolumes, scriptMounts } from "./volumes";
 type Container = k8s.types.input.core.v1.Container;
 type Volume = k8s.types.input.core.v1.Volume;
 
-/** The kinds of Job, by their component label. NetworkPolicies select their pods by `labels`. */
+/** The kinds of Job, by their component label. NetworkPolicies select their pods by these labels. */
 export const JOB_ROLES = {
-    rollout: { labels: rolloutLabelsOf, scripts: "rollout" },
+    rollout: rolloutLabelsOf,
     // With the rollout's labels, a pod may read the members' metrics.
-    migration: { labels: rolloutLabelsOf, scripts: "migration" },
-    replacement: { labels: rolloutLabelsOf, scripts: "replace" },
-    backup: { labels: backupLabelsOf, scripts: "backup" },
-    restore: { labels: backupLabelsOf, scripts: "backup" },
-    archiver: { labels: archiverLabelsOf, scripts: "backup" },
-    defragmentation: { labels: defragmentationLabelsOf, scripts: "defrag" },
+    migration: rolloutLabelsOf,
+    replacement: rolloutLabelsOf,
+    backup: backupLabelsOf,
+    restore: backupLabelsOf,
+    archiver: archiverLabelsOf,
+    defragmentation: defragmentationLabelsOf,
 } as const;
 export type JobRole = keyof typeof JOB_ROLES;
 
@@ -38,12 +38,13 @@ export interface JobPod extends Omit<k8s.types.input.core.v1.PodSpec, "container
 }
 
 /** The program's volumes that the containers mount, and then the pod's own. */
-export function volumesOf(options: Options, role: JobRole, pod: JobPod, certificateOptional = false): Volume[] {
+export function volumesOf(options: Options, pod: JobPod, certificateOptional = false): Volume[] {
     const { initContainers = [], containers, volumes = [] } = pod;
-    const mounts = [...initContainers, ...containers]
-        .flatMap(({ volumeMounts }) => volumeMounts as k8s.types.input.core.v1.VolumeMount[])
-        .filter(({ name }) => !volumes.some((volume) => volume.name === name));
-    return [...podVolumes(options, scriptsFor(JOB_ROLES[role].scripts), mounts, certificateOptional), ...volumes];
+    const mounts = [...initContainers, ...containers].flatMap(
+        ({ volumeMounts }) => volumeMounts as k8s.types.input.core.v1.VolumeMount[],
+    );
+    const own = podVolumes(options, jobScripts(), mounts, certificateOptional);
+    return [...own.filter(({ name }) => !volumes.some((volume) => volume.name === name)), ...volumes];
 }
 
 export function jobPod(
@@ -53,7 +54,7 @@ export function jobPod(
     labels: Record<string, string> = {},
 ): k8s.types.input.core.v1.PodTemplateSpec {
     return jobTemplate(options, role, {
-        metadata: { labels: { ...JOB_ROLES[role].labels(options.name), ...labels } },
+        metadata: { labels: { ...JOB_ROLES[role](options.name), ...labels } },
         spec: {
             restartPolicy: "Never",
             automountServiceAccountToken: true,
@@ -61,7 +62,7 @@ export function jobPod(
             securityContext: podSecurity(options),
             ...pod,
             initContainers: [...initContainers(options), ...(pod.initContainers ?? [])],
-            volumes: volumesOf(options, role, pod),
+            volumes: volumesOf(options, pod),
         },
     });
 }

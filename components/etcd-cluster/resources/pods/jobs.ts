@@ -22,7 +22,7 @@ const ENDLESS_RETRIES = 1000;
 const ENDLESS_COMPLETIONS = 1000;
 
 const metadataOf = (options: Options, role: JobRole, name: string): Metadata =>
-    metadata(options, name, JOB_ROLES[role].labels(options.name), role);
+    metadata(options, name, JOB_ROLES[role](options.name), role);
 
 interface Waiting {
     /** Only the Job's deadline ends a long wait: the provider's own timeout starts again whenever its cache resyncs. */

@@ -8,6 +8,7 @@ import { withDefaultResources } from "../../settings/formats/resources";
 import type { Options, OptionsIn } from "../../settings/options";
 import { schemeOf } from "../../settings/options/tls-sources";
 import type { EtcdAffinity } from "../../settings/types/pods";
+import { PACKED_MOUNT } from "../shared/scripts";
 import { variables, type Variables } from "./variables";
 import { OTHER_TLS_DIR, TLS_DIR } from "./volumes";
 
@@ -40,7 +41,14 @@ export const WITH_KUBECTL = { requests: { cpu: "100m", memory: "128Mi" }, limits
 
 export const scriptCommand = (script: string) => ["/toolbox/sh", `/scripts/${script}`];
 
-/** The official etcd images have no shell, so init containers copy a static busybox and kubectl into /toolbox. */
+const INSTALL = [
+    "/bin/busybox cp /bin/busybox /toolbox/busybox",
+    "/toolbox/busybox --install /toolbox",
+    "/toolbox/mkdir -p /toolbox/scripts",
+    `for archive in ${PACKED_MOUNT.mountPath}/*; do /toolbox/tar -xzof $archive -C /toolbox/scripts; done`,
+].join("; ");
+
+/** The official etcd images have no shell, so init containers put a static busybox, the scripts and kubectl into /toolbox. */
 export function initContainers(options: Options<"imagePullPolicy" | "helperResources" | "toolboxImage">): Container[] {
     const shared = {
         imagePullPolicy: options.imagePullPolicy,
@@ -48,13 +56,13 @@ export function initContainers(options: Options<"imagePullPolicy" | "helperResou
         volumeMounts: [TOOLBOX],
         resources: withDefaultResources(SMALL, options.helperResources),
     };
-    const install = "/bin/busybox cp /bin/busybox /toolbox/busybox && /toolbox/busybox --install /toolbox";
     return [
         {
             name: "toolbox",
             image: options.toolboxImage,
-            command: ["/bin/busybox", "sh", "-c", install],
+            command: ["/bin/busybox", "sh", "-ec", INSTALL],
             ...shared,
+            volumeMounts: [TOOLBOX, PACKED_MOUNT],
         },
         {
             name: "kubectl",

@@ -32,7 +32,7 @@ export const tlsSecretOf = (source: Options): pulumi.Input<string> =>
 export const scriptMounts: Mounts = [
     { name: "toolbox", mountPath: "/toolbox", readOnly: true },
     { name: "state", mountPath: "/state" },
-    { name: "scripts", mountPath: "/scripts", readOnly: true },
+    { name: "toolbox", mountPath: "/scripts", subPath: "scripts", readOnly: true },
 ];
 
 /** The mounts of a container that logs in to etcd as root. */
@@ -54,19 +54,18 @@ export const etcdMounts = (options: Options): Mounts => [
 ];
 
 /**
- * The volumes that `mounts` refer to, except the PVC. With `certificateOptional`, the pod starts even if the TLS Secret
+ * The scripts, and the volumes that `mounts` refer to, except the PVC. With `certificateOptional`, the pod starts even if the TLS Secret
  * does not exist yet.
  */
 export function podVolumes(
     options: Options,
-    scripts: Scripts,
+    archives: Scripts[],
     mounts: Mounts,
     certificateOptional = false,
 ): k8s.types.input.core.v1.Volume[] {
     const volumes: k8s.types.input.core.v1.Volume[] = [
         { name: "toolbox", emptyDir: { sizeLimit: TOOLBOX_LIMIT } },
         { name: "state", emptyDir: { medium: "Memory", sizeLimit: "32Mi" } },
-        scriptsVolume(options, scripts),
         {
             name: "root-password",
             secret: { secretName: rootPasswordSecretName(options), defaultMode: SECRET_MODE },
@@ -84,7 +83,8 @@ export function podVolumes(
             },
         })),
     ];
-    return volumes.filter((volume) => mounts.some(({ name }) => name === volume.name));
+    const mounted = volumes.filter((volume) => mounts.some(({ name }) => name === volume.name));
+    return [scriptsVolume(options, archives), ...mounted];
 }
 
 export const TOKEN_MOUNT = {

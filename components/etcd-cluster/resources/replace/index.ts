@@ -12,7 +12,6 @@ import { jobEnvironment, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
 import { rootLoginMounts } from "../pods/volumes";
 import { allOf, type After, type Context } from "../shared/context";
 import { registerAccess } from "../shared/rbac";
-import { registerScripts } from "../shared/scripts";
 import { replacementAccess } from "./rbac";
 
 /** The CronJob changes only after the rollout, so that it never gets an etcd image that does not work. */
@@ -21,11 +20,10 @@ export function registerReplacement(context: Context, token: pulumi.Output<strin
     if (options.replaceLostMemberAfter === "off") {
         return;
     }
-    const scripts = registerScripts(context, "replace");
     const access = registerAccess(namesOf(name).replacement, replacementAccess(options), parent);
     new k8s.batch.v1.CronJob(namesOf(name).replacement, replacementCronJob(options, token), {
         parent,
-        dependsOn: [...allOf(after), scripts, ...access],
+        dependsOn: [...allOf(after), ...access],
     });
 }
 

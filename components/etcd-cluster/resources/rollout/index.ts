@@ -8,7 +8,6 @@ import type { Clients } from "../clients";
 import type { GeneratedValues, Prerequisites } from "../members";
 import { allOf, type After, type Context, type Stage } from "../shared/context";
 import { registerAccess } from "../shared/rbac";
-import { registerScripts } from "../shared/scripts";
 import { rolloutJob } from "./job";
 import { rolloutAccess } from "./rbac";
 import { registerAccessRecord } from "./access-record";
@@ -37,10 +36,7 @@ export function registerRollout(
         storageSize: volumes.resizedTo,
         rotation: credentials.rotation,
     };
-    const own = [
-        registerScripts(context, "rollout"),
-        ...registerAccess(`${name}-rollout`, rolloutAccess(options), parent),
-    ];
+    const own = registerAccess(`${name}-rollout`, rolloutAccess(options), parent);
     const manifest = rolloutJob(options, credentials.initialClusterToken, trigger, clients.logins);
     const job = new k8s.batch.v1.Job(`${name}-rollout`, manifest, {
         parent,

@@ -116,7 +116,7 @@ function rolloutPod(
     };
     return jobPod(options, "rollout", {
         ...pod,
-        volumes: volumesOf(options, "rollout", pod, awaitsCertificate(options)),
+        volumes: volumesOf(options, pod, awaitsCertificate(options)),
     });
 }
 

@@ -11,7 +11,7 @@ main() {
     if [ "$1" = status ]; then exec wget -q -Y off -O - "http://127.0.0.1:$METRICS_PORT/status"; fi
     if [ "$1" = --attached ]; then is_attached=yes; shift; fi
     export SCRIPTS_DIR PASSWORD_FILE SCHEME AUTH CLIENT_PORT METRICS_PORT MAX_REPLICAS
-    set -- node --max-semi-space-size=2 "${PROGRAM_DIR:-/archiver}/main.js" "$@"
+    set -- node --max-semi-space-size=2 "${PROGRAM_DIR:-$SCRIPTS_DIR/archiver}/main.js" "$@"
     if [ "$is_attached" = yes ]; then run_attached "$@"; fi
     if [ $$ != 1 ]; then exec "$@"; fi
     # As PID 1, Node.js would not reap the processes that the backup steps leave behind.

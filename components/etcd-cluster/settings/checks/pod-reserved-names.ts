@@ -37,13 +37,13 @@ export const RESERVED_INIT_CONTAINERS = [
 ];
 
 export const RESERVED_VOLUMES = [
-    ...[PVC_TEMPLATE, "toolbox", "state", "scripts", "root-password", "jwt-key", "tls", "account"],
+    ...[PVC_TEMPLATE, "toolbox", "state", "packed-scripts", "root-password", "jwt-key", "tls", "account"],
     // The rollout's list of users to create.
     "clients",
     // Migrations.
     ...["other-tls", "test-volume"],
     // Backup pods.
-    ...["work", "store", "backup", "backup-key", "results", "archiver"],
+    ...["work", "store", "backup", "backup-key", "results"],
     ...["source-store", "source-backup", "source-backup-key"],
 ];
 /** Volumes that the user's containers must not mount: the data, the scripts' tools and state, and the token key. */
@@ -51,8 +51,8 @@ export const PRIVATE_VOLUMES = [PVC_TEMPLATE, "toolbox", "state", "jwt-key"];
 
 /** The mount paths of the program's volumes, and the directory of etcd's binaries. */
 export const RESERVED_PATHS = [
-    ...["/toolbox", "/state", "/scripts", "/secrets", "/var/run/etcd", "/usr/local/bin"],
-    ...["/work", "/backup", "/results", "/archiver", "/test-volume"],
+    ...["/toolbox", "/state", "/scripts", "/packed-scripts", "/secrets", "/var/run/etcd", "/usr/local/bin"],
+    ...["/work", "/backup", "/results", "/test-volume"],
 ];
 
 export const RESERVED_PORTS = [CLIENT_PORT, PEER_PORT, METRICS_PORT];
