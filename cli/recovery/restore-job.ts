@@ -55,7 +55,7 @@ export async function startRestoreJob(view: View, template: string, variables: R
     );
 }
 
-/** Creates the suspended Job that the restore Job resumes once it has stopped the writes. */
+/** Creates the suspended Job that the restore Job resumes just before it stops the writes. */
 export async function createSafetyJob(view: View, request: Request): Promise<void> {
     const { safetyTemplate, safetyNow } = view.cluster.names;
     const copy = copyJobTemplate(view, safetyTemplate, safetyNow, {

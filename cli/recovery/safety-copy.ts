@@ -12,7 +12,6 @@ import { findObject, type View } from "../cluster/view";
 import { restoreWords } from "../diagnosis/unfinished";
 import { Refusal } from "../terminal/errors";
 import { log } from "../terminal/output";
-import {} from "./restore-job";
 
 /** The name is in the working directory. It comes from the request, so that a second run of the command finds the file. */
 export const safetyCopyName = ({ name }: Cluster, request: string): string =>

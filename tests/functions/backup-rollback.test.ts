@@ -101,7 +101,11 @@ describe("a rollback", () => {
             writes_stop() { alarm=yes; }
             writes_resume() { alarm=no; }
             writes_stopped() { [ "$alarm" = yes ]; }
-            step_run_bounded() { did backup; echo "$*" >"$DATA_ROOT/gate"; safety_backup; }
+            step_run_bounded() {
+                if [ "$5" = ROLLBACK=ready ]; then did start; safety_start; return; fi
+                did backup; echo "$*" >"$DATA_ROOT/gate"; safety_backup
+            }
+            safety_start() { :; }
             safety_backup() { echo 'backup s.db is verified' >"$SCRATCH_DIR/safety-backup"; }
             kube() {
                 case "$*" in
@@ -119,7 +123,7 @@ describe("a rollback", () => {
         assert.match(shell.file("work/facts")!, /^ended yes$/m, "the other containers are told to end");
         return { status, steps: out.join(" ").replace(/^are-stopped ?/, ""), verdict: shell.file("verdict"), shell };
     }
-    const ALL_STEPS = "place stop backup are-stopped claim await";
+    const ALL_STEPS = "place start stop backup are-stopped claim await";
 
     function assertFails(code: string, steps: string, why: RegExp): void {
         const result = rollBack(code);
@@ -127,7 +131,7 @@ describe("a rollback", () => {
         assert.match(result.verdict!, why);
     }
 
-    it("places the file, stops writes, takes the safety backup, and only then claims the request", () => {
+    it("places the file, starts the safety backup's pod, stops writes, takes the safety backup, and only then claims the request", () => {
         const { status, steps, shell } = rollBack();
         assert.deepEqual([status, steps], [0, ALL_STEPS]);
         assert.deepEqual(JSON.parse(shell.file("data/claim")!), {
@@ -139,21 +143,21 @@ describe("a rollback", () => {
         ]);
         assert.match(
             shell.file("data/gate")!,
-            /TERMINATION_LOG=\S+\/safety-backup ROLLBACK=yes BACKUP_JOB=safety RESULTS_NAME=safety-results BEFORE_CHANGE=require DESIRED_REPLICAS=0 .*\/backup\/gate\.sh$/,
+            /TERMINATION_LOG=\S+\/safety-backup ROLLBACK=verified BACKUP_JOB=safety RESULTS_NAME=safety-results BEFORE_CHANGE=require DESIRED_REPLICAS=0 .*\/backup\/gate\.sh$/,
         );
     });
 
     it("takes no safety backup of a cluster that still has no key once its writes are stopped", () => {
         const empty = "facts_set current-keys 0; CONFIRMATION=''";
         assert.equal(rollBack(`${empty}; etcd_get() { :; }`).steps, "place stop get are-stopped claim await");
-        assertFails(`${empty}; etcd_get() { echo /k; }`, "place stop get delete suspend resume", /has written keys/);
-        assertFails(`${empty}; etcd_get() { no; }`, "place stop get delete suspend resume", /does not answer/);
+        assertFails(`${empty}; etcd_get() { echo /k; }`, "place stop get delete resume", /has written keys/);
+        assertFails(`${empty}; etcd_get() { no; }`, "place stop get delete resume", /does not answer/);
     });
 
     it("resumes writes if the users have changed since they were read", () => {
         const at = (revision: number) => `facts_set auth-revision 7; etcd_auth() { echo 'AuthRevision: ${revision}'; }`;
-        assert.equal(rollBack(at(7)).steps, "place stop backup auth are-stopped claim await");
-        assertFails(at(70), "place stop backup auth delete suspend resume", /users or roles have changed/);
+        assert.equal(rollBack(at(7)).steps, "place start stop backup auth are-stopped claim await");
+        assertFails(at(70), "place start stop backup auth delete suspend resume", /users or roles have changed/);
     });
 
     describe("without a store", () => {
@@ -203,6 +207,9 @@ describe("a rollback", () => {
         });
     }
 
+    it("does not stop writes if the pod of the safety backup does not get ready", () =>
+        assertFails("safety_start() { false; }", "place start delete suspend", /^rollback: the safety backup failed/));
+
     for (const [state, job] of [
         ["completed", "succeeded=1"],
         ["running", "active=1"],
@@ -216,7 +223,10 @@ describe("a rollback", () => {
         });
 
         it(`accepts that ${state} safety backup if writes have stayed stopped`, () => {
-            assert.equal(rollBack(`${job} alarm=yes`).steps, "place are-stopped stop backup are-stopped claim await");
+            assert.equal(
+                rollBack(`${job} alarm=yes`).steps,
+                "place are-stopped start stop backup are-stopped claim await",
+            );
         });
     }
 
@@ -249,7 +259,7 @@ describe("a rollback", () => {
         ["the pod is terminated", "safety_backup() { kill $$; }", "stop backup", /^stopped: the pod was terminated/],
     ] as const) {
         it(`resumes writes if ${what}`, () => {
-            assertFails(code, `place ${steps} suspend resume`, why);
+            assertFails(code, `place start ${steps} suspend resume`, why);
         });
     }
 
@@ -261,7 +271,7 @@ describe("a rollback", () => {
         it(`resumes writes and claims nothing if the request ${what} during the safety backup`, () => {
             assertFails(
                 `safety_backup() { ${change}; }`,
-                "place stop backup are-stopped delete suspend resume",
+                "place start stop backup are-stopped delete suspend resume",
                 /^rollback: the request was withdrawn, or the API server does not answer\. Nothing was changed$/,
             );
         });
@@ -283,7 +293,7 @@ describe("a rollback", () => {
         const begun = /^held: blocked\. The rollback has begun\. .* etcd-cluster recover returns to it$/;
         assertFails(HELD, ALL_STEPS, begun);
         assertFails(`alarm=yes; ${CLAIMED}; ${HELD}`, "await", begun);
-        assertFails(FAILED_BACKUP, "place stop backup delete suspend resume", /denied\. .*Nothing was changed$/);
+        assertFails(FAILED_BACKUP, "place start stop backup delete suspend resume", /denied\. .*Nothing was changed$/);
     });
 
     it("names a restore into a new stack if the store takes no safety backup", () => {
@@ -310,7 +320,7 @@ describe("a rollback", () => {
 
     it("repeats a failed claim", () => {
         const { status, steps } = rollBack("claim() { claim() { :; }; no; }");
-        assert.deepEqual([status, steps], [0, "place stop backup are-stopped claim claim await"]);
+        assert.deepEqual([status, steps], [0, "place start stop backup are-stopped claim claim await"]);
     });
 
     it("keeps the file, and writes stopped, once the claim may have been applied", () => {
@@ -344,7 +354,7 @@ describe("the gate of a rollback", () => {
     /** The replicas and the image are unchanged, so only ROLLBACK calls for a backup. */
     function gate(job: string, results: string, env: Record<string, string> = {}) {
         const shell = step("backup/gate").with({
-            ...{ ROLLBACK: "yes", BACKUP_JOB: "safety", RESULTS_NAME: "results", BEFORE_CHANGE: "require" },
+            ...{ ROLLBACK: "verified", BACKUP_JOB: "safety", RESULTS_NAME: "results", BEFORE_CHANGE: "require" },
             ...{ DESIRED_REPLICAS: "3", DESIRED_IMAGE: "any", ...env },
         });
         const { status, out } = shell.run(`${clock(1)}
@@ -369,6 +379,11 @@ describe("the gate of a rollback", () => {
             "resumes",
             "backup s.db is verified; the change can proceed",
         ]);
+    });
+
+    it("lets the writes be stopped only once the backup's pod is ready", () => {
+        const ready = (running: string) => gate("f c", `running ${running}`, { ROLLBACK: "ready" })[0];
+        assert.deepEqual(["uid ready", "uid copy", "uid save", "other ready"].map(ready), [0, 0, 99, 99]);
     });
 
     it("fails with the bare reason and without an event, whatever backup.beforeChange is", () => {
@@ -403,14 +418,14 @@ describe("member/writes.sh", () => {
             timeout() { shift; "$@"; }
             sh() { [ "$*" = "$SCRIPTS_DIR/etcdctl.sh alarm list" ] && { ${list}; }; }
             wget() { cat >"$DATA_ROOT/login"; echo '{"header":{},"token":"t.1"}'; }
-            nc() { { echo "$*"; cat; } >"$DATA_ROOT/request"; }
+            nc() { echo 'HTTP/1.0 200 OK'; { echo "$*"; cat; } >"$DATA_ROOT/request"; }
             ${code}
             main ${action}`);
         return { status, request: shell.file("data/request"), login: shell.file("data/login") };
     }
-    function request(action: string, authorization = "Authorization: t.1\r\n") {
+    function request(action: string, token = "t.1") {
         const body = JSON.stringify({ action, memberID: 1, alarm: "NOSPACE" });
-        return `127.0.0.1 2379\nPOST /v3/maintenance/alarm HTTP/1.0\r\nContent-Length: ${body.length}\r\n${authorization}\r\n${body}`;
+        return `127.0.0.1 2379\nPOST /v3/maintenance/alarm HTTP/1.0\r\nAuthorization: ${token}\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
     }
     const login = '{"name":"root","password":"secret"}';
 
@@ -453,7 +468,7 @@ describe("member/writes.sh", () => {
     });
 
     it("fails if the request cannot be sent", () => {
-        const refused = "nc() { cat >/dev/null; return 1; }";
+        const refused = "nc() { return 1; }";
         assert.deepEqual([writes("stop", OURS, refused).status, writes("resume", ":", refused).status], [1, 1]);
     });
 

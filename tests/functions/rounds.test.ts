@@ -45,6 +45,12 @@ describe("a member with a leader", () => {
         assert.equal(pollCount("cluster_state_read_with_statefulset() { echo tries; return 1; }"), 2);
     });
 
+    it("polls every second while a rollback has stopped the writes", () => {
+        const alarm = (id: string, value: number) =>
+            `echo 'etcd_debugging_server_alarms{alarm_type="NOSPACE",server_id="${id}"} ${value}' >"$SCRATCH_DIR/metrics.$$"`;
+        assert.deepEqual([alarm("1", 1), alarm("1", 0), alarm("a1", 1)].map(pollCount), [2, 1, 1]);
+    });
+
     it("never polls less often because a member is missing", () => {
         assert.equal(pollCount("VETO_POLL_SECONDS=2"), 2);
     });

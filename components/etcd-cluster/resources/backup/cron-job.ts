@@ -55,11 +55,12 @@ export function backupCronJob(options: Options, token: pulumi.Input<string>): k8
     return cronJob(options, "backup", namesOf(options.name).backup, schedule, job);
 }
 
-/** `reason` is recorded in the backup's manifest. */
+/** `reason` is recorded in the backup's manifest. A safety backup waits until a rollback has stopped the writes. */
 export function backupPod(
     options: RestoringOptions,
     token: pulumi.Input<string>,
     reason?: pulumi.Input<string>,
+    isSafety = false,
 ): k8s.types.input.core.v1.PodTemplateSpec {
     const env = [
         ...scriptEnvironment(options, token),
@@ -68,6 +69,7 @@ export function backupPod(
         { name: "RESULTS_NAME", value: namesOf(options.name).backup },
         { name: "STACK", value: `${pulumi.getProject()}/${pulumi.getStack()}` },
         ...(reason === undefined ? lateness(options.backup) : [{ name: "REASON", value: reason }]),
+        ...variables({ SAFETY: isSafety && "yes" }),
     ];
     const etcdStep = (name: string): Container => etcdImageContainer(options, `backup/${name}.sh`, name, env);
     const storeStep = (name: string): Container =>

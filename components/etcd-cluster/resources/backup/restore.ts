@@ -49,7 +49,7 @@ export function safetyBackupPod(
     reason: string,
     restoringJob: string,
 ): k8s.types.input.core.v1.PodTemplateSpec {
-    const template = backupPod({ ...options, backup: { ...options.backup, retention: "bucket" } }, token, reason);
+    const template = backupPod({ ...options, backup: { ...options.backup, retention: "bucket" } }, token, reason, true);
     // The restore pod has mounted the volume, which may attach to only one node.
     return options.backup.volume === undefined ? template : besideJob(restoringJob, template);
 }

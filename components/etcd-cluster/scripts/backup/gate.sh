@@ -8,7 +8,8 @@
 #   it fails, BEFORE_CHANGE=require       fails, and so does `pulumi up`; the StatefulSet and its pods are unchanged
 #   it fails, BEFORE_CHANGE=try           succeeds with a warning
 #
-# With ROLLBACK=yes, lib/rollback.sh runs this script for its safety backup, which is always required.
+# lib/rollback.sh runs this script twice for its safety backup, which is always required. With ROLLBACK=ready, it ends once the backup
+# only needs the writes to stop. With ROLLBACK=verified, it follows the backup to its end.
 #
 # The backup is a separate Job (BACKUP_JOB) that Pulumi creates suspended. Resuming it needs permission for that one Job, whereas
 # permission to create Jobs would give access to everything in the namespace.
@@ -170,6 +171,7 @@ follow() {
             fi
             step=$(result running)
             if [ "${step%% *}" = "$BACKUP_UID" ]; then
+                if [ "${ROLLBACK:-}" = ready ] && [ "${step#* }" != save ]; then return; fi
                 has_started=yes
                 log_status "waiting: the backup before this change is at step ${step#* }"
             elif [ "$has_started" = yes ]; then

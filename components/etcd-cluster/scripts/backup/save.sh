@@ -23,12 +23,14 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 
 : "${POD_UID:?}"
 TAKEN=${TAKEN:-}                          # overrides the time in the name, so that the archiver's base sorts after one dated in the future
+STOP_SECONDS=300                          # a safety backup waits this long for the rollback to stop the writes
 
 # main: saves one snapshot in the work directory.
 main() {
     step_begin
     source_await
     source_check_free_space
+    if [ -n "${SAFETY:-}" ]; then await_stopped_writes; fi
     facts_set taken "${TAKEN:-$(date -u +%Y-%m-%dT%H:%M:%SZ)}"
     facts_set time "$(date -u +%s)"
     log "saving from $SOURCE"
@@ -40,6 +42,17 @@ main() {
     fi
     record_snapshot
     log "saved $(facts_get size) bytes, revision $(facts_get revision), $(facts_get keys) keys"
+}
+
+# await_stopped_writes: tells gate.sh that this pod is ready, so that its start is no part of the outage. The list of alarms goes through
+# Raft, so a member that shows the alarm has applied every write before it.
+await_stopped_writes() {
+    local since
+    since=$(clock_now)
+    until results_record_step ready && query_etcd 10 "$SOURCE" alarm list | grep -Fq "$ROLLBACK_ALARM"; do
+        if clock_elapsed "$since" "$STOP_SECONDS"; then step_fail save "the rollback did not stop the writes within $STOP_SECONDS s. $FAILURE_HINT"; fi
+        sleep 0.3
+    done
 }
 
 # record_snapshot: records the facts that the later steps need.

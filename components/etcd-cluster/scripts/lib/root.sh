@@ -37,23 +37,23 @@ root_base64url() {
     base64 | tr -d '=\n' | tr '+/' '\055_'
 }
 
-# root_post PORT METHOD JSON: calls the JSON gateway on that local port and prints the response; fails with CTL_ERROR. wget would
-# expose the token in its arguments.
+# root_post PORT METHOD JSON [TOKEN]: calls the JSON gateway on that local port and prints the response; fails with CTL_ERROR. wget
+# would expose the token in its arguments.
 root_post() {
     local answer="$SCRATCH_DIR/root-answer"
     : >"$answer"
     # shellcheck disable=SC2094 # the request only checks whether the answer has begun
-    root_write_request "$2" "$3" "$answer" | { timeout "$ROOT_REQUEST_SECONDS" nc "$LOCAL_ADDRESS" "$1" || echo 'no answer from etcd'; } >>"$answer" 2>/dev/null
+    root_write_request "$2" "$3" "$answer" "${4-$(root_token)}" | { timeout "$ROOT_REQUEST_SECONDS" nc "$LOCAL_ADDRESS" "$1" || echo 'no answer from etcd'; } >>"$answer" 2>/dev/null
     CTL_ERROR=$(tail -n 1 "$answer" | cut -c 1-300)
     grep -q '^HTTP/1.. 200' "$answer" && tail -n 1 "$answer"
 }
 
-# root_write_request METHOD JSON ANSWER_FILE: prints the HTTP request, and waits for the answer. etcd cancels a request once its
+# root_write_request METHOD JSON ANSWER_FILE TOKEN: prints the HTTP request, and waits for the answer. etcd cancels a request once its
 # client stops sending.
 root_write_request() {
     local since
     since=$(clock_now)
-    printf 'POST /v3/%s HTTP/1.0\r\nAuthorization: %s\r\nContent-Length: %s\r\n\r\n%s' "$1" "$(root_token)" "$(printf '%s' "$2" | wc -c)" "$2"
+    printf 'POST /v3/%s HTTP/1.0\r\nAuthorization: %s\r\nContent-Length: %s\r\n\r\n%s' "$1" "$4" "$(printf '%s' "$2" | wc -c)" "$2"
     until [ -s "$3" ] || clock_elapsed "$since" "$ROOT_REQUEST_SECONDS"; do sleep 0.1; done
 }
 

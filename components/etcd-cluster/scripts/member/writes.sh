@@ -8,7 +8,12 @@ set -eu
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/env.sh"
 . "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/clock.sh"
+. "$SCRIPTS_DIR/lib/pod.sh"
+. "$SCRIPTS_DIR/lib/etcd.sh"
 . "$SCRIPTS_DIR/lib/password.sh"
+. "$SCRIPTS_DIR/lib/root.sh"
 
 # main ACTION: succeeds if the alarm is in the requested state.
 main() {
@@ -32,18 +37,14 @@ is_raised() {
     text_has_line "$ROLLBACK_ALARM" "$(alarms)"
 }
 
-# set_alarm ACTION: sends the request with nc, because wget would need the token as an argument. etcd cancels a request whose
-# connection is half closed, so the input stays open for a while. With auth disabled there is no token.
+# set_alarm ACTION: logs in, and sends the request. With auth disabled there is no token.
 set_alarm() {
-    local token body="{\"action\":\"$1\",\"memberID\":1,\"alarm\":\"NOSPACE\"}"
+    local token
     token=$(password_login_json name | timeout "$ALARM_REQUEST_SECONDS" wget -q -O - --post-file=/proc/self/fd/0 "$LOCAL_CLIENT_URL/v3/auth/authenticate" |
         sed -n 's/.*"token": *"\([^"]*\)".*/\1/p')
-    {
-        printf 'POST /v3/maintenance/alarm HTTP/1.0\r\nContent-Length: %s\r\n' "${#body}"
-        if [ -n "$token" ]; then printf 'Authorization: %s\r\n' "$token"; fi
-        printf '\r\n%s' "$body"
-        sleep 3
-    } | timeout "$ALARM_REQUEST_SECONDS" nc "$LOCAL_ADDRESS" "$LOCAL_CLIENT_PORT" >&2
+    if root_post "$LOCAL_CLIENT_PORT" maintenance/alarm "{\"action\":\"$1\",\"memberID\":1,\"alarm\":\"NOSPACE\"}" "$token" >/dev/null; then return 0; fi
+    echo "$CTL_ERROR" >&2
+    return 1
 }
 
 main "$@"

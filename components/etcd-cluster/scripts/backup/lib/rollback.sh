@@ -2,27 +2,29 @@
 # shellcheck disable=SC2034 # other modules read these globals
 # Rolls a serving cluster back, once the backup is tested and on the member's volume:
 #
-#   1  stop client writes with alarm NOSPACE
-#   2  keep the current keys: in a safety backup, or without a store in a file that the command saves
-#   3  claim the request in the cluster-state ConfigMap, over the members' veto; they then stop, and the target restores
+#   1  with a store, start the pod of the safety backup, which waits for step 2
+#   2  stop client writes with alarm NOSPACE
+#   3  keep the current keys: in the safety backup, or without a store in a file that the command saves
+#   4  claim the request in the cluster-state ConfigMap, over the members' veto; they then stop, and the target restores
 #
-# Until step 3, a failure lets the writes continue and leaves the data as it was.
+# Until step 4, a failure lets the writes continue and leaves the data as it was.
 #
-# Sets: WHY WRITES_STOPPED
+# Sets: SAFETY_RUNS WHY WRITES_STOPPED
 
 SAFETY_SECONDS=3700                       # timeout for the safety backup or copy
 WRITES_STOPPED=no                         # whether the alarm must be disarmed if this pod exits
+SAFETY_RUNS=no                            # whether the safety backup must be suspended if this pod exits
 
 # rollback_inherit_alarm: takes over the alarm of an earlier pod that was killed, so that this pod disarms it if it fails.
 rollback_inherit_alarm() {
-    if rollback_writes are-stopped; then WRITES_STOPPED=yes; fi
+    if rollback_writes are-stopped; then WRITES_STOPPED=yes SAFETY_RUNS=yes; fi
 }
 
 # rollback_prepare: stops client writes and keeps the current keys; fails with WHY.
 rollback_prepare() {
     rollback_check_members || return 1
     case $(facts_get safety) in
-        store) rollback_check_safety_job ;;
+        store) rollback_check_safety_job && rollback_follow_safety_backup ready ;;
         # Writes must not stop for a command that was killed.
         file) approval_await_command presence "$PLAN_SECONDS" approval_is_attended 15 ;;
     esac || return 1
@@ -110,11 +112,17 @@ rollback_writes() {
     target_exec /dev/null sh /scripts/member/writes.sh "$1"
 }
 
-# rollback_take_safety_backup: runs the suspended Job SAFETY_JOB through gate.sh; fails with WHY.
+# rollback_take_safety_backup: waits until the safety backup is verified; fails with WHY.
 rollback_take_safety_backup() {
-    if step_run_bounded "$SAFETY_SECONDS" env STATE_DIR="$STATE_DIR" TERMINATION_LOG="$SCRATCH_DIR/safety-backup" ROLLBACK=yes BACKUP_JOB="$SAFETY_JOB" \
+    rollback_follow_safety_backup verified || return 1
+    event_emit Warning SafetyBackup "the data before the rollback is kept: $(file_read "$SCRATCH_DIR/safety-backup" | cut -d ";" -f 1)"
+}
+
+# rollback_follow_safety_backup ready|verified: runs the suspended Job SAFETY_JOB through gate.sh, up to that stage; fails with WHY.
+rollback_follow_safety_backup() {
+    SAFETY_RUNS=yes
+    if step_run_bounded "$SAFETY_SECONDS" env STATE_DIR="$STATE_DIR" TERMINATION_LOG="$SCRATCH_DIR/safety-backup" ROLLBACK="$1" BACKUP_JOB="$SAFETY_JOB" \
         RESULTS_NAME="$SAFETY_RESULTS" BEFORE_CHANGE=require DESIRED_REPLICAS=0 DESIRED_IMAGE=any sh "$SCRIPTS_DIR/backup/gate.sh"; then
-        event_emit Warning SafetyBackup "the data before the rollback is kept: $(file_read "$SCRATCH_DIR/safety-backup" | cut -d ";" -f 1)"
         return 0
     fi
     WHY="the safety backup failed: $(file_read "$SCRATCH_DIR/safety-backup" | cut -c 1-600). If the store cannot take one, restore backup:$(facts_get name) into a new stack, with recoverStore. See docs/disaster-recovery.md, 'Restore from another store'"
@@ -125,7 +133,7 @@ rollback_take_safety_backup() {
 # stay stopped from here on.
 rollback_claim() {
     local try
-    WRITES_STOPPED=no
+    WRITES_STOPPED=no SAFETY_RUNS=no
     for try in $(seq 30); do
         if cluster_state_patch "{\"data\":{\"rollback\":\"$RECOVERY\",\"recovery-begun\":\"$RECOVERY\",\"recovery-refused\":null}}"; then return 0; fi
         log "attempt $try to start the rollback failed: $KUBE_ERROR"
@@ -137,8 +145,9 @@ rollback_claim() {
 
 # rollback_resume_writes: stops the safety backup and resumes client writes, when this pod exits before rollback_claim.
 rollback_resume_writes() {
-    if [ "$WRITES_STOPPED" = no ]; then return 0; fi
-    if [ -n "${SAFETY_JOB:-}" ]; then kube patch job "$SAFETY_JOB" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":true}}' >/dev/null || true; fi
-    if rollback_writes resume; then return 0; fi
+    if [ "$SAFETY_RUNS" = yes ] && [ -n "${SAFETY_JOB:-}" ]; then
+        kube patch job "$SAFETY_JOB" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":true}}' >/dev/null || true
+    fi
+    if [ "$WRITES_STOPPED" = no ] || rollback_writes resume; then return 0; fi
     event_emit Warning WritesStopped "client writes are still stopped ($KUBE_ERROR). Unset the request and run pulumi up, or run etcd-cluster etcdctl -- alarm disarm"
 }

@@ -20,7 +20,7 @@ reconcile_loop() {
     log_phase running
     while :; do
         pause=0.5
-        if reconcile_round; then pause=5; fi
+        if reconcile_round && ! reconcile_awaits_rollback; then pause=5; fi
         sleep "$pause"
     done
 }
@@ -103,7 +103,7 @@ reconcile_stuck_learner() {
 }
 
 # reconcile_poll: reads the ConfigMap and the StatefulSet when due: at least twice per veto period, and more often while a member
-# is missing or has recently become surplus. While all members are connected, a departing member removes itself.
+# is missing or has recently become surplus, or a rollback is near. While all members are connected, a departing member removes itself.
 reconcile_poll() {
     local pause="$VETO_POLL_SECONDS" since rest
     CLUSTER_STATE_SEEN=no
@@ -111,12 +111,20 @@ reconcile_poll() {
     if [ -e "$STATE_DIR/surplus" ]; then
         read -r since rest <"$STATE_DIR/surplus"
         if clock_elapsed "$since" "$SURPLUS_FAST_POLL_SECONDS"; then pause=10; else pause=2; fi
+    elif reconcile_awaits_rollback; then
+        pause=1
     elif [ "$pause" -gt 5 ] && [ "$IS_LEADER" = 1 ] && reconcile_peer_is_missing; then
         pause=5
     fi
     if ! clock_every "$pause" poll; then return 0; fi
     # Retry soon, because the veto period keeps running.
     cluster_state_read_with_statefulset || round_poll_soon
+}
+
+# reconcile_awaits_rollback: whether the last metrics show ROLLBACK_ALARM, which they do from etcd 3.6 on. No write is accepted until
+# the members have noticed that the rollback has begun.
+reconcile_awaits_rollback() {
+    grep -qsFx 'etcd_debugging_server_alarms{alarm_type="NOSPACE",server_id="1"} 1' "$SCRATCH_DIR/metrics.$$"
 }
 
 # reconcile_peer_is_missing: whether the last metrics show a disconnected peer, or (before etcd 3.6) do not list known peers.
