@@ -2,6 +2,7 @@
 import * as path from "path";
 
 import type { PreparedRestore } from "../../../components/etcd-cluster/for-cli";
+import { findBackupResults } from "../../backups/results";
 import type { Cluster } from "../../cluster/cluster";
 import { disrupt } from "../../cluster/lock";
 import { createRequest, findRequest, findRestoreJob, newNonce, type Request } from "../../cluster/recovery-request";
@@ -53,12 +54,7 @@ async function restoreAll(cluster: Cluster, options: RestoreOptions, given?: str
     try {
         target = checkRestore(view, source, options);
     } catch (error) {
-        // A finished restore brings a quorum and a new cluster ID, so an earlier run's success may have caused the refusal.
-        const finished = error instanceof Refusal && awaitsCleanup(view, source.purpose);
-        if (!finished) {
-            throw error;
-        }
-        return resume(view, finished, options);
+        return finishEarlier(view, source, options, error);
     }
     const nonce = newNonce();
     const request = `${target.ordinal} ${nonce} backup-${nonce}.db`;
@@ -76,13 +72,33 @@ async function restoreAll(cluster: Cluster, options: RestoreOptions, given?: str
                 });
         });
         return await attending(cluster, request, async () => {
-            const prepared = await awaitPreparation(cluster, request, source);
+            let prepared: PreparedRestore;
+            try {
+                prepared = await awaitPreparation(cluster, request, source);
+            } catch (error) {
+                if (hasOwnBackup(view)) {
+                    throw error;
+                }
+                return finishEarlier(view, source, options, error);
+            }
             return confirmAndApply(cluster, { ...options, member: target.ordinal }, request, source, prepared);
         });
     } finally {
         await deleteUnrequestedJob(cluster, request);
     }
 }
+
+/** A finished restore brings a quorum and a cluster ID without backups, so an earlier run's success may have caused a refusal. */
+function finishEarlier(view: View, source: Source, options: RestoreOptions, error: unknown): Promise<number> {
+    const finished = error instanceof Refusal && awaitsCleanup(view, source.purpose);
+    if (!finished) {
+        throw error;
+    }
+    return resume(view, finished, options);
+}
+
+const hasOwnBackup = (view: View): boolean =>
+    findBackupResults(view)?.proven?.includes(`/${view.state?.formed}/`) ?? false;
 
 async function confirmAndApply(
     cluster: Cluster,
