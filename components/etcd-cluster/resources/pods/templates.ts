@@ -134,7 +134,7 @@ function withoutAutomount(spec: BaseTemplate["spec"]): Spec {
     }
     const withToken = (container: Container): Container => {
         const mounts = container.volumeMounts as k8s.types.input.core.v1.VolumeMount[];
-        const runsScript = mounts.some(({ name }) => name === "scripts");
+        const runsScript = mounts.some(({ mountPath }) => mountPath === "/scripts");
         return runsScript ? { ...container, volumeMounts: [...mounts, TOKEN_MOUNT] } : container;
     };
     return {
