@@ -1,7 +1,9 @@
 /** Checks that each pod has the settings, mounts and scripts of its StatefulSet revision. */
 import assert from "node:assert/strict";
 import * as fs from "fs";
+import { parseTar } from "nanotar";
 import * as path from "path";
+import { gunzipSync } from "zlib";
 
 import { CHECKOUT } from "../../../tools/support/paths";
 import { mountedIn } from "../../support/e2e/disks";
@@ -10,14 +12,23 @@ import { podOf } from "./pods";
 import type { World } from "./world";
 
 interface Template {
-    spec: { containers: unknown; volumes: { name: string; configMap?: { name: string } }[] };
+    spec: {
+        containers: unknown;
+        volumes: { name: string; projected?: { sources: { configMap: { name: string } }[] } }[];
+    };
 }
 type Pod = Template & { metadata: { name: string; labels: Record<string, string> } };
 type Revision = { metadata: { name: string }; data: { spec: { template: Template } } };
-type ConfigMap = { metadata: { name: string }; data: Record<string, string> };
+type ConfigMap = { metadata: { name: string }; binaryData: Record<string, string> };
 
 /** The name of the scripts ConfigMap of a pod or template. */
-const scriptsOf = ({ spec: { volumes } }: Template) => volumes.find(({ name }) => name === "scripts")!.configMap!.name;
+const scriptsOf = ({ spec: { volumes } }: Template) =>
+    volumes.find(({ name }) => name === "packed-scripts")!.projected!.sources[0]!.configMap.name;
+
+function unpack({ binaryData }: ConfigMap): Record<string, string> {
+    const archive = gunzipSync(Buffer.from(Object.values(binaryData)[0]!, "base64"));
+    return Object.fromEntries(parseTar(archive).map(({ name, text }) => [name, text]));
+}
 
 /** The fields of a pod that its revision determines. */
 const essence = (template: Template) => {
@@ -49,9 +60,10 @@ export class Revisions {
             const scripts = configMaps.find(({ metadata }) => metadata.name === scriptsOf(template));
             const whose = `the scripts of revision ${name}, used by ${pod.metadata.name}`;
             assert.ok(scripts, `${whose}, are gone: ${scriptsOf(template)}`);
-            const first = this.scripts.get(name) ?? scripts.data;
+            const current = unpack(scripts);
+            const first = this.scripts.get(name) ?? current;
             this.scripts.set(name, first);
-            const changed = Object.keys(first).filter((key) => first[key] !== scripts.data[key]);
+            const changed = Object.keys(first).filter((key) => first[key] !== current[key]);
             assert.deepEqual(changed, [], `${whose}, have changed in ${scriptsOf(template)}`);
             return name;
         });
@@ -95,8 +107,8 @@ export class Revisions {
         const [now, revision] = (await stack.kubectl("get", "pod", name, "-o", label)).split(" ");
         assert.equal(now, uid, `${name} was replaced meanwhile`);
         const { node } = await podOf(this.world, ordinal);
-        const there = fs.readFileSync(path.join(mountedIn(node, uid, "scripts"), "lib/env.sh"), "utf8");
-        const shipped = this.scripts.get(revision!)!["lib.env.sh"]!;
+        const there = fs.readFileSync(path.join(mountedIn(node, uid, "toolbox"), "scripts/lib/env.sh"), "utf8");
+        const shipped = this.scripts.get(revision!)!["lib/env.sh"]!;
         assert.equal(there, shipped, `${name} does not run the scripts of its revision ${revision}`);
     }
 

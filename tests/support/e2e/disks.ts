@@ -26,9 +26,9 @@ export async function loseDiskOf(stack: EtcdStack, ordinal: number): Promise<voi
     await stack.kubectl("delete", "pod", pod, "--grace-period=0", "--force");
 }
 
-/** The directory in which a node has mounted a ConfigMap for a pod. */
+/** The directory in which a node keeps an emptyDir of a pod. */
 export function mountedIn(node: string, uid: string, volume: string): string {
-    return path.join(home(), node, "kubelet/pods", uid, "volumes/kubernetes.io~configmap", volume);
+    return path.join(home(), node, "kubelet/pods", uid, "volumes/kubernetes.io~empty-dir", volume);
 }
 
 /** Fills a disk completely. Returns the path of the ballast file. */
