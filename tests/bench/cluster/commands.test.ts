@@ -15,6 +15,7 @@ import { Figures, type Side } from "../performance/report";
 
 const ROUNDS = Number(process.env.BENCH_ROUNDS ?? 1);
 const PREVIEWS = 9;
+const UPDATES = 3;
 const VARIANTS = ["", ", with `stableAddresses`"];
 
 /** Both sides run in a project of `etcd-cluster init`, so they have the same packages and compiler settings. */
@@ -46,10 +47,20 @@ async function scaleOurs(stack: EtcdStack): Promise<void> {
     await stack.upped();
 }
 
-async function timePreview(stack: EtcdStack): Promise<number> {
+async function timeCommand(stack: EtcdStack, line: string): Promise<number> {
     const begun = performance.now();
-    await exits(0, stack, "pulumi preview --expect-no-changes");
+    await exits(0, stack, line);
     return (performance.now() - begun) / 1000;
+}
+
+const timePreview = (stack: EtcdStack) => timeCommand(stack, "pulumi preview --expect-no-changes");
+const timeUpdate = (stack: EtcdStack) => timeCommand(stack, "pulumi up --yes --expect-no-changes");
+
+/** The seconds of an update, with its preview, to that many clients. */
+async function timeClients(stack: EtcdStack, count: number): Promise<number> {
+    const entries = Array.from({ length: count }, (_, n) => [`app${n}`, { access: [{ prefix: `/app${n}/` }] }]);
+    await stack.configureAll({ clients: Object.fromEntries(entries) });
+    return timeCommand(stack, "pulumi up --yes");
 }
 
 /** The longest write gap during `work`, for a client of the output `endpoints`. */
@@ -110,6 +121,11 @@ describe("the everyday commands", () => {
         const stacks = { plain: await createStack("plain"), ours: await createStack("ours") };
         await stacks.plain.upped();
         await stacks.ours.upped();
+        for (let run = 0; run < UPDATES; run++) {
+            for (const side of ["plain", "ours"] as const) {
+                figures.note("`pulumi up` without changes", "s", side, await timeUpdate(stacks[side]));
+            }
+        }
         await exits(0, stacks.ours, "pulumi stack export --show-secrets --file exported.json");
         const programs = {
             "`pulumi preview` without changes": path.join(installedProject(), "index.ts"),
@@ -124,6 +140,21 @@ describe("the everyday commands", () => {
             }
         }
         await kubectl("delete", "namespace", stacks.plain.namespace, stacks.ours.namespace);
+    });
+
+    // The smaller update takes the baseline's place.
+    it("are measured for clients", async () => {
+        const stacks = [await createStack("ours"), await createStack("ours"), await createStack("ours")];
+        const [few, many, one] = stacks as [EtcdStack, EtcdStack, EtcdStack];
+        for (const stack of stacks) {
+            await stack.configure({ replicas: 1 });
+            await stack.upped();
+        }
+        figures.note("adding 100 clients, beside adding 10", "s", "plain", await timeClients(few, 10));
+        figures.note("adding 100 clients, beside adding 10", "s", "ours", await timeClients(many, 100));
+        figures.note("adding one to 100, beside adding one to none", "s", "plain", await timeClients(one, 1));
+        figures.note("adding one to 100, beside adding one to none", "s", "ours", await timeClients(many, 101));
+        await kubectl("delete", "namespace", ...stacks.map(({ namespace }) => namespace));
     });
 
     it("are measured for updates", async () => {

@@ -1,19 +1,21 @@
-// `npm run bench -- restore` times a backup and a restore on a real cluster, beside etcd's own tools and version 0.3.0 (`--size` is in MB).
+// `npm run bench -- restore` times a backup, a restore and a rollback on a real cluster, beside etcd's own tools (`--size` is in MB).
 // `--size full` fills the quota of the default volume. The benchmark asserts only that the data is intact. The data is
 // random, so it is not compressed.
 import assert from "node:assert/strict";
 import { spawn } from "child_process";
 import { randomBytes } from "crypto";
+import { once } from "events";
 import * as fs from "fs";
 import * as path from "path";
+import { createInterface } from "readline";
 
 import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
+import { CLI_BIN } from "../../../tools/cli/etcd-cluster";
 import { must } from "../../../tools/support/run";
 import { Bucket } from "../../support/bucket";
 import { backUp, loseAllVolumes } from "../../support/e2e/backups";
-import { cli, cliOk } from "../../support/e2e/cli";
+import { cli, cliOk, diagnosed } from "../../support/e2e/cli";
 import { hashOfData, seed } from "../../support/e2e/data";
-import { FORMATS, programOf } from "../../support/e2e/earlier-programs";
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
 import { base64, call, login, Writer } from "../../support/shell/client";
@@ -52,16 +54,23 @@ async function fillQuota(view: EtcdView): Promise<string> {
     return hashOfData(view);
 }
 
-async function plainSave({ endpoint, password }: EtcdView): Promise<number> {
-    const file = path.join(process.env.TEST_WORK!, "plain.db");
+async function plainSave(endpoint: string, password: string, file: string): Promise<number> {
     const env = { ...process.env, ETCDCTL_USER: "root", ETCDCTL_PASSWORD: password };
     const save = ["etcdctl", `--endpoints=${endpoint}`, "--insecure-skip-tls-verify", "snapshot", "save", file];
-    return secondsOf(() => must(save, { env })).finally(() => fs.rmSync(file));
+    return secondsOf(() => must(save, { env }));
 }
 
-/** The least that a restore can take: one download, one `etcdutl snapshot restore` and one start. */
-async function floorOfRestore({ backup, keys }: Bucket, stored: string): Promise<number> {
-    const cwd = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "floor-"));
+/** The time includes the start of `kubectl port-forward`. */
+async function forwardedSave(stack: EtcdStack, password: string, file: string): Promise<number> {
+    const args = ["--namespace", stack.namespace, "port-forward", `pod/${stack.name}-1`, ":2379"];
+    const kubectl = spawn("kubectl", args, { env: stack.environment });
+    return secondsOf(async () => {
+        const [address] = /127\S+/.exec(String(await once(kubectl.stdout, "data")))!;
+        await plainSave(`https://${address}`, password, file);
+    }).finally(() => kubectl.kill());
+}
+
+function rclone({ backup, keys }: Bucket, from: string, to: string): Promise<string> {
     const env = {
         PATH: process.env.PATH,
         RCLONE_CONFIG_STORE_TYPE: "s3",
@@ -70,6 +79,12 @@ async function floorOfRestore({ backup, keys }: Bucket, stored: string): Promise
         RCLONE_CONFIG_STORE_ACCESS_KEY_ID: keys.id,
         RCLONE_CONFIG_STORE_SECRET_ACCESS_KEY: keys.secret,
     };
+    return must(["rclone", "--config=", "--ignore-checksum", "--s3-no-check-bucket", "copyto", from, to], { env });
+}
+
+/** The least that a restore can take: one download, one `etcdutl snapshot restore` and one start. */
+async function floorOfRestore(bucket: Bucket, stored: string): Promise<number> {
+    const cwd = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "floor-"));
     const url = "http://127.0.0.1:24379";
     const flags = [
         `--listen-client-urls=${url}`,
@@ -77,9 +92,7 @@ async function floorOfRestore({ backup, keys }: Bucket, stored: string): Promise
         "--listen-peer-urls=http://127.0.0.1:0",
     ];
     return secondsOf(async () => {
-        const file = stored.endsWith(".gz") ? "snapshot.db.gz" : "snapshot.db";
-        await must(["rclone", "--config=", "--ignore-checksum", "copyto", stored, file], { cwd, env });
-        await (stored.endsWith(".gz") && must(["gunzip", file], { cwd }));
+        await rclone(bucket, stored, path.join(cwd, "snapshot.db"));
         await must(["etcdutl", "snapshot", "restore", "snapshot.db"], { cwd });
         const etcd = spawn("etcd", flags, { cwd, stdio: "ignore" });
         await waitFor("etcd", async () => (await fetch(`${url}/health`)).ok, { limit: 600 }).finally(() =>
@@ -88,52 +101,44 @@ async function floorOfRestore({ backup, keys }: Bucket, stored: string): Promise
     }).finally(() => fs.rmSync(cwd, { recursive: true, maxRetries: 5 }));
 }
 
-/** The seconds from `pulumi up` until the restore's pod runs, until the cluster serves, and until all members are Ready. */
-async function restoreTimes(stack: EtcdStack, view: EtcdView, source: string) {
-    await loseAllVolumes(stack);
-    await stack.configure({ recoverFrom: 0, recoverSnapshot: source });
-    // The deleted pods go on answering for a moment.
-    const answers = () =>
-        Promise.allSettled([view.endpoint, ...view.endpoints].map((url) => login(url, view.password, 2000)));
-    await waitFor("the old members to stop", async () =>
-        (await answers()).every(({ status }) => status === "rejected"),
+/** Runs the command, and prints its progress with the seconds since its start. */
+async function follow(stack: EtcdStack, words: string): Promise<void> {
+    const began = performance.now();
+    const args = ["-n", stack.namespace, ...words.split(" ")];
+    const command = spawn(`${CLI_BIN}/etcd-cluster`, args, { env: stack.environment });
+    createInterface(command.stderr).on("line", (line) =>
+        print(`  ${((performance.now() - began) / 1000).toFixed(0)} s: ${line.trim().slice(0, 90)}`),
     );
-    const began = Date.now();
+    assert.deepEqual(await once(command, "close"), [0, null]);
+}
+
+/** The seconds from the command until the cluster serves, and until the command ends. */
+async function restoreTimes(stack: EtcdStack, view: EtcdView): Promise<[serving: number, ended: number]> {
+    await loseAllVolumes(stack);
+    await diagnosed(stack, "all-volumes-lost");
     const serves = () => login(view.endpoint, view.password);
-    const [serving, ready] = await Promise.all([
+    return Promise.all([
         secondsOf(() => waitFor("the restored cluster", serves, { limit: 3600, interval: 500 })),
-        secondsOf(() => stack.upped()),
+        secondsOf(() => follow(stack, "restore --yes")),
     ]);
-    await view.complete(3);
-    const log = await stack.kubectl("logs", `job/${stack.name}-restore`, "--container=place");
-    const steps = Array.from(log.matchAll(/^(\S+Z) \S+ (?:waiting: )?(.{0,50})/gm), ([, time, text]) => ({
-        at: (Date.parse(time!) - began) / 1000,
-        text,
-    }));
-    steps.forEach(({ at, text }) => print(`  ${at.toFixed(0)} s: ${text}`));
-    return { start: steps[0]!.at, serving, ready };
 }
 
 /** The longest time without an acknowledged write. */
 async function rollbackPause(stack: EtcdStack, view: EtcdView, source: string): Promise<number> {
     const writer = new Writer(() => view.endpoints, view.password, "writer/", "root", 100);
-    await cliOk(stack, `restore ${source} --yes`).finally(() => writer.stop());
+    await follow(stack, `restore ${source} --yes`).finally(() => writer.stop());
     return writer.longestGap / 1000;
 }
 
-async function commandTimes(stack: EtcdStack): Promise<Record<"kubectl" | "status" | "save" | "upload", number>> {
-    const file = path.join(process.env.TEST_WORK!, "saved.db");
-    const exec = (...args: string[]) => stack.kubectl("exec", `${stack.name}-0`, "-c", "etcd", "--", ...args);
-    // The first run compiles the command.
-    await cliOk(stack, "status");
-    const times = {
-        kubectl: await secondsOf(() => exec("/toolbox/sh", "-c", "true")),
-        status: await secondsOf(() => cliOk(stack, "status")),
-        save: await secondsOf(() => cliOk(stack, `snapshot save ${file}`)),
-        upload: await secondsOf(() => cliOk(stack, `snapshot upload ${file}`)),
-    };
-    fs.rmSync(file);
-    return times;
+/** Prints how long each step of a backup took. */
+async function printSteps(stack: EtcdStack, job: string): Promise<void> {
+    const [{ status }] = JSON.parse(
+        await stack.kubectl("get", "pods", `--selector=job-name=${job}`, "-o", "json"),
+    ).items;
+    for (const { name, state } of [...status.initContainerStatuses, ...status.containerStatuses]) {
+        const since = (time: string) => (Date.parse(time) - Date.parse(status.startTime)) / 1000;
+        print(`  ${since(state.terminated.startedAt)} to ${since(state.terminated.finishedAt)} s: ${name}`);
+    }
 }
 
 for (const size of SIZES) {
@@ -146,53 +151,49 @@ for (const size of SIZES) {
         let view: EtcdView;
         let hash: string;
         let source: string;
-        let released: number;
         let floor: number;
+        const file = path.join(process.env.TEST_WORK!, "plain.db");
 
-        async function createStack(program?: string): Promise<void> {
+        before(async () => {
+            await bucket.start();
             stack = await EtcdStack.create({ storageSize, backup: { ...bucket.backup } });
-            stack.programIs(program);
             await bucket.giveKeysTo(stack.namespace);
             await stack.upped();
             view = await EtcdView.of(stack);
-        }
-
-        before(() => bucket.start());
+            hash = isFull ? await fillQuota(view) : await seed(view, Number(size));
+        });
+        afterEach(() => fs.rmSync(file, { force: true }));
         after(() => Promise.all([stack?.remove(), bucket.remove()]));
 
-        it("restored by version 0.3.0 after all volumes were lost", async () => {
-            await createStack(await programOf(FORMATS[5]));
-            hash = isFull ? await fillQuota(view) : await seed(view, Number(size));
-            await backUp(stack, "bench");
+        it("backed up", async () => {
+            const stored = `store:${bucket.backup.s3!.bucket}/floor.db`;
+            const save = await plainSave(view.endpoint, view.password, file);
+            const upload = await secondsOf(() => rclone(bucket, file, stored));
+            floor = await floorOfRestore(bucket, stored);
+            const seconds = await secondsOf(() => backUp(stack, "bench"));
+            await printSteps(stack, "bench");
+            print(`snapshot: ${(fs.statSync(file).size / 1e6).toFixed(0)} MB`);
+            print(`save ${save.toFixed(1)} s, upload ${upload.toFixed(1)} s, floor of a restore ${floor.toFixed(1)} s`);
+            print(`a verified backup: ${beside(seconds, save + upload + floor)}, their sum`);
             const { backups } = JSON.parse((await cli(stack, "status -o json")).stdout);
-            print(`snapshot: ${(backups["proven-size"] / 1e6).toFixed(0)} MB`);
             source = `backup:${path.basename(backups.proven).split(".")[0]}`;
-            floor = await floorOfRestore(bucket, backups.proven);
-            const { serving, ready } = await restoreTimes(stack, view, source);
-            released = serving;
-            print(`serving: ${beside(serving, floor)}, the floor; all Ready: ${ready.toFixed(1)} s`);
-            await stack.remove();
         });
 
-        it("restored by this version, from the same backup", async () => {
-            await createStack();
-            const { start, serving, ready } = await restoreTimes(stack, view, source);
+        it("saved to a file", async () => {
+            const plain = await forwardedSave(stack, view.password, file);
+            const seconds = await secondsOf(() => cliOk(stack, `snapshot save ${file} --overwrite`));
+            print(`etcd-cluster snapshot save: ${beside(seconds, plain)} of etcdctl through a port-forward`);
+        });
+
+        it("restored after all volumes were lost", async () => {
+            const [serving, ended] = await restoreTimes(stack, view);
             assert.equal(await hashOfData(view), hash);
-            print(`serving: ${beside(serving, released)} of version 0.3.0; all Ready: ${ready.toFixed(1)} s`);
-            print(`without the ${start.toFixed(0)} s until its pod runs: ${beside(serving - start, floor)}, the floor`);
+            print(`serving: ${beside(serving, floor)}, the floor; all Ready: ${ended.toFixed(1)} s`);
         });
 
         it("rolled back", async () => {
             print(`no writes for ${beside(await rollbackPause(stack, view, source), floor)}, the floor`);
-        });
-
-        it("saved", async () => {
-            const plain = await plainSave(view);
-            print(`backup: ${beside(await secondsOf(() => backUp(stack, "bench")), plain)} of etcdctl snapshot save`);
-            const commands = await commandTimes(stack);
-            print(`etcd-cluster snapshot save: ${beside(commands.save, plain)} of the same`);
-            print(`etcd-cluster snapshot upload: ${beside(commands.upload, plain)} of the same`);
-            print(`etcd-cluster status: ${beside(commands.status, commands.kubectl)} of one kubectl exec`);
+            assert.equal(await hashOfData(view), hash);
         });
     });
 }
