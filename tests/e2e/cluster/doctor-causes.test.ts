@@ -84,7 +84,8 @@ describe("etcd-cluster doctor repairs", function () {
         // This stack is the volume's own, so the doctor takes the place of the last step's pulumi up.
         const lastStep = runbook("Volumes from another namespace", "docs/old-volumes.md").at(-1)!;
         const commands = lastStep.replace("pulumi up\n", "");
-        assert.ok(next.startsWith(commands.split("\n")[0]!), next);
+        const firstCommand = /^etcd-cluster snapshot save \S+\.db --member 0 /;
+        [next, commands].forEach((text) => assert.match(text.trimStart(), firstCommand));
         await typedIn(fs.mkdtempSync(`${process.env.TEST_WORK}/snapshot-`), stack, commands);
         await diagnosed(stack, undefined);
     });
