@@ -92,7 +92,11 @@ describe("under a company's admission policies", function () {
 
     it("a backup is taken, listed and restored", async () => {
         await cliOk(stack, "backup now");
+        // Without the archiver, the list needs a Job.
+        const archiver = `deployment/${stack.name}-archiver`;
+        await stack.kubectl("delete", archiver, "--cascade=foreground");
         assert.match(await cliOk(stack, "backup list"), /backup:\d{8}T/);
+        await stack.upped("--refresh");
         await loseAllVolumes(stack);
         await restoreLatest(stack);
         await view.settled(1);
@@ -102,7 +106,9 @@ describe("under a company's admission policies", function () {
     it("a change of commonAnnotations does not repeat the restore that is still requested", async () => {
         const clusterId = await view.clusterId();
         await cliOk(stack, "etcdctl -- put newer kept");
-        await stack.configureAll({ commonAnnotations: { [ANNOTATION]: "Storage team" } });
+        // The recreated Job has a container for recoverStore.
+        const recoverStore = { name: "other", s3: bucket.backup.s3 };
+        await stack.configureAll({ commonAnnotations: { [ANNOTATION]: "Storage team" }, recoverStore });
         await stack.upped();
         await view.settled(1);
         assert.equal(await view.clusterId(), clusterId);
