@@ -83,7 +83,7 @@ describe("etcd-cluster doctor repairs", function () {
         const { next } = await diagnosed(stack, "other-namespace");
         // This stack is the volume's own, so the doctor takes the place of the last step's pulumi up.
         const lastStep = runbook("Volumes from another namespace", "docs/old-volumes.md").at(-1)!;
-        const commands = lastStep.replace("pulumi up\n", "");
+        const commands = lastStep.replace(/ &&\s+pulumi up/, "");
         const firstCommand = /^etcd-cluster snapshot save \S+\.db --member 0 /;
         [next, commands].forEach((text) => assert.match(text.trimStart(), firstCommand));
         await typedIn(fs.mkdtempSync(`${process.env.TEST_WORK}/snapshot-`), stack, commands);
