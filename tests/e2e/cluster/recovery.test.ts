@@ -1,7 +1,7 @@
 // A recovery as in docs/disaster-recovery.md. Pulumi must preserve the data that pods write to the cluster-state
 // ConfigMap, and the runbook must copy a snapshot to a volume intact.
 import assert from "node:assert/strict";
-import { createHash, randomBytes } from "crypto";
+import { createHash } from "crypto";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
@@ -14,7 +14,7 @@ import { changed, EtcdStack } from "../../support/e2e/stack";
 import { runbook, typed, typedIn } from "../../support/runbook";
 
 /** Large enough to expose a truncated copy: a naive one transferred a hundredth of a snapshot of this size. */
-const BYTES = 24_600_000;
+const MEGABYTES = 24;
 const TRIES = 5;
 
 interface Recorded {
@@ -104,14 +104,13 @@ describe("manual recovery", () => {
             }
             await view.settled(1);
 
+            await seed(view, MEGABYTES);
             const [take] = runbook("Restore a snapshot file", "docs/disaster-recovery.md") as [string];
             const put = "etcd-cluster snapshot upload snapshot.db";
             const directory = fs.mkdtempSync(path.join(os.tmpdir(), "snapshot-"));
             try {
                 assert.match(await typedIn(directory, stack, take), /^saved /m);
-                const data = randomBytes(BYTES - (BYTES % 512));
-                const content = Buffer.concat([data, createHash("sha256").update(data).digest()]);
-                fs.writeFileSync(path.join(directory, "snapshot.db"), content);
+                const content = fs.readFileSync(path.join(directory, "snapshot.db"));
                 const file = ["/toolbox/sha256sum", "/var/run/etcd/snapshot.db"];
                 for (let i = 0; i < TRIES; i++) {
                     assert.match(await typedIn(directory, stack, put), /^uploaded /m);
