@@ -22,6 +22,9 @@ describe("a slow disk", () => {
             const tracer = spawn(strace!, [...DELAY, "-p", String(etcdOf(pod!.containerId))], { stdio: "ignore" });
             try {
                 await sleep(IDLE_MS);
+                const report = ["/toolbox/sh", "/scripts/member/for-cli/report.sh"];
+                const record = await stack.kubectl("exec", pod!.name, "-c", "etcd", "--", ...report);
+                assert.match(record, / ran=(?!0\.000)/, "the samples must have etcd's CPU time");
                 assert.match(
                     (await cli(stack, "doctor")).stdout,
                     /^(Problem: |.* serves, but was slow[^]*)The disk of/,

@@ -19,7 +19,7 @@ sample_keep() {
 # cgroup v2 and v1 have different paths, and schedstat is optional.
 sample_print() {
     clock_read
-    cat - "$CGROUP/cpu.stat" "$CGROUP/cpu/cpu.stat" "$PROC/$(pidof -s etcd)"/task/*/schedstat 2>/dev/null | awk -v now="$NOW" '
+    cat - "$CGROUP/cpu.stat" "$CGROUP/cpu/cpu.stat" "$PROC/$(pidof etcd | cut -d ' ' -f 1)"/task/*/schedstat 2>/dev/null | awk -v now="$NOW" '
         function histogram(name,    labels, count) {
             count = split($1, labels, "\"")
             if ($1 ~ /_sum/) printf " %s:sum=%s", name, $2
