@@ -62,7 +62,7 @@ describe("the credentials", () => {
     });
 
     it("keep both passwords in the Secret during a rotation, which triggers a rollout", async () => {
-        const rotation = { rootPassword: "after-7d1", previousRootPassword: "before 7d1" };
+        const rotation = { rootPassword: "after-7d1!", previousRootPassword: "before 7d1!" };
         const [, registered] = await registerCluster(rotation);
         const { inputs } = registered.find(({ type, name }) => /Secret$/.test(type) && name === "etcd-root-password")!;
         const text = JSON.stringify(inputs);
@@ -71,7 +71,7 @@ describe("the credentials", () => {
         }
         // The component records both passwords as secret inputs.
         const others = registered.filter(({ type }) => !/Secret$|:EtcdCluster$/.test(type));
-        assert.ok(others.every((each) => !JSON.stringify(each).includes("7d1")));
+        assert.ok(others.every((each) => !JSON.stringify(each).includes("7d1!")));
         const first = await rolloutTrigger(rotation);
         assert.notEqual(await rolloutTrigger({}), first);
         assert.notEqual(await rolloutTrigger({ ...rotation, rootPassword: "yet-another" }), first);

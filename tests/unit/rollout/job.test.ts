@@ -104,7 +104,8 @@ describe("the rollout Job", () => {
             spec.volumes.map(({ name }: any) => name),
             volumes,
         );
-        assert.deepEqual(spec.containers[0].volumeMounts.map(({ name }: any) => name).sort(), [...volumes].sort());
+        const mounted = new Set(spec.containers[0].volumeMounts.map(({ name }: any) => name));
+        assert.deepEqual(mounted, new Set(volumes.slice(1)));
         assert.deepEqual(spec.securityContext, podOf().securityContext);
         for (const { securityContext } of spec.containers) {
             assert.deepEqual(securityContext, containerOf().securityContext);

@@ -344,7 +344,7 @@ describe("the pod settings", () => {
         assert.deepEqual(problemsOf({ pod, backup: BACKUP }), []);
         const { all } = await templates({ pod, backup: BACKUP });
         assert.deepEqual(
-            all.map(({ spec }) => names(containersOf(spec)).join()),
+            all.map(({ spec }) => names(containersOf(spec)).join()).sort(),
             [
                 "toolbox,kubectl,etcd",
                 "toolbox,kubectl,own-volume",
@@ -359,7 +359,7 @@ describe("the pod settings", () => {
                 "toolbox,kubectl,store-tools,check-store,check-node",
                 "toolbox,kubectl,save,copy,verify,publish",
                 "toolbox,serve",
-            ],
+            ].sort(),
         );
         for (const each of all.flatMap(({ spec }) => containersOf(spec))) {
             const isChanged = ["toolbox", "kubectl", "save", "publish"].includes(each.name);

@@ -38,7 +38,7 @@
 - id: member/scale-down.sh:scale_down_leave:6:true
   line: if kube_read_statefulset && ! scale_down_is_surplus; then
   why: a read that fails leaves STS_LIVE and STS_REPLICAS as they were, and scale_down_leave runs only while those say that the pod is surplus
-- id: member/reconcile/reconcile.sh:reconcile_poll:8:true
+- id: member/reconcile/reconcile.sh:reconcile_poll:9:true
   line: cluster_state_read_with_statefulset || round_poll_soon
   why: only changes the status of reconcile_poll, which reconcile_round ignores; that runs as a condition, so without errexit
 - id: rollout/clients.sh:clients_reconcile_if_changed:7:true
