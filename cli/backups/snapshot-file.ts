@@ -15,6 +15,7 @@ import { Refusal } from "../terminal/errors";
 import { log, formatSize } from "../terminal/output";
 
 const HASH_BYTES = 32;
+const CHUNK_BYTES = 2 ** 20;
 const PROGRESS_MS = 10_000;
 
 export interface Snapshot {
@@ -47,11 +48,11 @@ export async function upload(
 /** Runs kubectl with the file as its standard input. */
 export async function sendFile(cluster: Cluster, args: string[], file: string): Promise<void> {
     const child = cluster.kubectl.start(args, ["pipe", "ignore", "pipe"]);
-    const input = fs.createReadStream(file, { highWaterMark: 2 ** 20 });
+    const input = fs.createReadStream(file, { highWaterMark: CHUNK_BYTES });
     // The exit status reports why kubectl did not read its input, and the receiver checks that all of it arrived.
     input.on("error", () => child.kill()).pipe(child.stdin!.on("error", () => {}));
     const progress = () => `${formatSize(input.bytesRead)} of ${formatSize(fs.statSync(file).size)}`;
-    await awaitTransfer(child, progress).finally(() => input.destroy());
+    await reportingProgress(progress, awaitTransfer(child)).finally(() => input.destroy());
 }
 
 /** Saves a snapshot. The file gets its name only once its hash has been checked. */
@@ -71,24 +72,24 @@ export async function fetchSnapshot(etcd: Connection): Promise<string> {
     log(`- reading a snapshot of ${size}`);
     const file = createPrivateFile("");
     const output = fs.createWriteStream(file);
-    const progress = setInterval(() => log(`  ${formatSize(output.bytesWritten)} of ${size}`), PROGRESS_MS);
-    try {
-        await receiveSnapshot(etcd, output);
-    } catch (error) {
-        const { code, message } = error as NodeJS.ErrnoException;
-        throw code === "ENOSPC" ? new Error(`${message}. Set TMPDIR to a directory with more free space.`) : error;
-    } finally {
-        clearInterval(progress);
-    }
+    const progress = (): string => `${formatSize(output.bytesWritten)} of ${size}`;
+    await reportingProgress(progress, receiveSnapshot(etcd, output)).catch((error: NodeJS.ErrnoException) => {
+        const advice = "Set TMPDIR to a directory with more free space.";
+        throw error.code === "ENOSPC" ? new Error(`${error.message}. ${advice}`) : error;
+    });
     await checkSnapshot(file, "the member's snapshot");
     return file;
 }
 
-export async function awaitTransfer(child: ChildProcess, progress: () => string): Promise<void> {
+export function reportingProgress(progress: () => string, transfer: Promise<void>): Promise<void> {
+    const timer = setInterval(() => log(`  ${progress()}`), PROGRESS_MS);
+    return transfer.finally(() => clearInterval(timer));
+}
+
+export async function awaitTransfer(child: ChildProcess): Promise<void> {
     let stderr = "";
     child.stderr!.on("data", (data: Buffer) => (stderr += data));
-    const timer = setInterval(() => log(`  ${progress()}`), PROGRESS_MS);
-    if ((await waitForExit(child).finally(() => clearInterval(timer))) !== 0) {
+    if ((await waitForExit(child)) !== 0) {
         throw new Error(`the transfer failed: ${extractError(stderr)}`);
     }
 }
@@ -100,7 +101,7 @@ export async function checkSnapshot(file: string, shownName = file): Promise<Sna
         throw new Refusal(`${shownName} has no hash at its end: it is truncated, or not an etcd snapshot.`);
     }
     const hash = createHash("sha256");
-    for await (const chunk of fs.createReadStream(file, { end: size - HASH_BYTES - 1 })) {
+    for await (const chunk of fs.createReadStream(file, { end: size - HASH_BYTES - 1, highWaterMark: CHUNK_BYTES })) {
         hash.update(chunk as Buffer);
     }
     const stored = Buffer.concat(await fs.createReadStream(file, { start: size - HASH_BYTES }).toArray());

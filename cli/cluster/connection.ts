@@ -11,6 +11,8 @@ export interface Access {
     pod: string;
     port: number;
     password?: string;
+    /** During a rotation, the Secret changes before etcd does. */
+    previousPassword?: string;
     tls?: { cert?: string; key?: string };
 }
 
@@ -34,12 +36,12 @@ export const tlsOptions = ({ tls }: Access): (Access["tls"] & { rejectUnauthoriz
     tls && { ...tls, rejectUnauthorized: false };
 
 export async function withEtcd<T>(access: Access, work: (etcd: Connection) => Promise<T>): Promise<T> {
-    const { cluster, pod, port, password, tls } = access;
+    const { cluster, pod, port, tls } = access;
     const forward = new Forward(cluster, async () => pod, port);
     let etcd: Connection | undefined;
     try {
         const url = `${tls ? "https" : "http"}://127.0.0.1:${await forward.start(pod)}`;
-        const open = () => Connection.open(url, (connection) => logIn(connection, password), tlsOptions(access));
+        const open = () => Connection.open(url, (connection) => logIn(connection, access), tlsOptions(access));
         // The first handshake through a tunnel can be slow.
         etcd = await open().catch(open);
         return await work(etcd);
@@ -49,12 +51,15 @@ export async function withEtcd<T>(access: Access, work: (etcd: Connection) => Pr
     }
 }
 
-async function logIn(etcd: Connection, password?: string): Promise<string> {
+async function logIn(etcd: Connection, { password, previousPassword }: Partial<Access>): Promise<string> {
     try {
         return password ? (await etcd.call("Auth/Authenticate", { name: "root", password })).token : "";
     } catch (error) {
         if ((error as Error).message.includes("authentication is not enabled")) {
             return "";
+        }
+        if (previousPassword && (error as Error).message.includes("authentication failed")) {
+            return logIn(etcd, { password: previousPassword });
         }
         throw error;
     }

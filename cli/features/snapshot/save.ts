@@ -1,33 +1,40 @@
 /** `snapshot save`. It must work with pods of any contract version, so it sends its own scripts. */
 import * as fs from "fs";
+import type { Writable } from "stream";
 import { pipeline } from "stream/promises";
 
-import { METRICS_PORT, ETCDCTL, RESERVE_BYTES } from "../../../components/etcd-cluster/for-cli";
-import { awaitTransfer, checkSnapshot } from "../../backups/snapshot-file";
+import { METRICS_PORT } from "../../../components/etcd-cluster/for-cli";
+import { receiveSnapshot } from "../../../etcd-client/snapshot-stream";
+import { awaitTransfer, checkSnapshot, reportingProgress } from "../../backups/snapshot-file";
 import { execArguments, type Cluster } from "../../cluster/cluster";
+import { withEtcd, type Access } from "../../cluster/connection";
 import { succeeding } from "../../cluster/kubectl";
 import { isUnasked, readViewOfAnyVersion, memberAt, type Member, type View } from "../../cluster/view";
 import { removingAfterwards, refuseToReplace, type OverwriteOptions } from "../../support/local-file";
 import { EXIT, Refusal } from "../../terminal/errors";
-import { print, quoted, log, formatSize, type OutputOptions } from "../../terminal/output";
+import { print, log, formatSize, type OutputOptions } from "../../terminal/output";
 
 type Options = OutputOptions & OverwriteOptions & { member?: number };
 
-type Inspection = Record<"isCopy" | "hasQuorum", boolean> & Record<"dbBytes" | "freeBytes", number>;
+interface Inspection {
+    access: Access;
+    isCopy: boolean;
+    hasQuorum: boolean;
+    dbBytes: number;
+}
 
 const DATA_ROOT = "/var/run/etcd";
 
-/** Prints the free KiB, the database's size, and then `copy` for a volume from another namespace, or `quorum`. */
-const INSPECT = `cd ${DATA_ROOT} && df -Pk . | awk 'NR == 2 { print $4 }'
-stat -c %s default.etcd/member/snap/db 2>/dev/null || echo 0
+/**
+ * Prints etcd's local port, root's password and its previous one, the database's size, and then `copy` for a volume from another
+ * namespace, or `quorum`.
+ */
+const INSPECT = `. /scripts/lib/env.sh
+printf '%s\\n' "\${LOCAL_CLIENT_URL##*:}" "$(cat "$PASSWORD_FILE")" "$(cat "$SECRETS_DIR/root-password/previous" 2>/dev/null)"
+stat -c %s ${DATA_ROOT}/default.etcd/member/snap/db 2>/dev/null || echo 0
 grep -Eqs '^HELD: .* (copied from|comes from another) namespace' /state/status && echo copy && exit
 timeout 5 wget -Y off -q -O /dev/null 'http://127.0.0.1:${METRICS_PORT}/readyz?exclude=data_corruption' && echo quorum
 exit 0`;
-
-/** Streams a snapshot from the pod. Its file is unlinked first, so an interrupted download leaves nothing on the volume. */
-const SAVE = `file=${DATA_ROOT}/saving.$$.db
-trap 'rm -f "$file" "$file.part"' EXIT
-sh ${ETCDCTL} snapshot save "$file" >&2 && exec 3<"$file" && rm "$file" && cat <&3`;
 
 /** Streams a fenced member's database, which nothing changes, and then its hash. Together they are a snapshot. */
 const COPY = `cd ${DATA_ROOT}/default.etcd/member/snap && cat db && sha256sum <db | cut -c 1-64 | xxd -r -p`;
@@ -41,12 +48,7 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
         throw new Refusal(`a snapshot needs a member with a quorum. Next: ${cluster.command("doctor")}`);
     }
     const { name } = member;
-    const { isCopy, dbBytes, freeBytes } = volume;
-    if (!isCopy && freeBytes < dbBytes + RESERVE_BYTES) {
-        throw new Refusal(
-            `the volume of ${name} has too little free space for a temporary copy. Use your own etcdctl instead: ${cluster.command(`connect -- etcdctl snapshot save ${quoted(file)}`)}`,
-        );
-    }
+    const { access, isCopy, dbBytes } = volume;
     const part = `${file}.part`;
     // A concurrent run may still write to the old one, which must not become the saved file.
     fs.rmSync(part, { force: true });
@@ -56,7 +58,9 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
             : `- saving ${formatSize(dbBytes)} from ${name}`,
     );
     return removingAfterwards(part, async () => {
-        await download(cluster, execArguments(name, ["-c", isCopy ? COPY : SAVE]), part, dbBytes);
+        await download(part, dbBytes, (output) =>
+            isCopy ? copyDatabase(access, output) : withEtcd(access, (etcd) => receiveSnapshot(etcd, output)),
+        );
         const saved = await checkSnapshot(part);
         refuseToReplace(file, options);
         fs.renameSync(part, file);
@@ -65,18 +69,18 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
     });
 }
 
-/** kubectl ignores a failed write, as on a full disk, so this process writes the file. */
-async function download(cluster: Cluster, args: string[], file: string, bytes: number): Promise<void> {
+async function download(file: string, bytes: number, receive: (output: Writable) => Promise<void>): Promise<void> {
     const output = fs.createWriteStream(file, { fd: fs.openSync(file, "wx", 0o600), flush: true });
-    const child = cluster.kubectl.start(args, ["ignore", "pipe", "pipe"]);
-    const written = pipeline(child.stdout!, output).catch((error: Error) => {
-        child.kill();
-        throw new Error(`cannot write ${file}: ${error.message}`);
+    const progress = (): string => `${formatSize(output.bytesWritten)} of ${formatSize(bytes)}`;
+    await reportingProgress(progress, receive(output)).catch((error: NodeJS.ErrnoException) => {
+        throw error.syscall === "write" ? new Error(`cannot write ${file}: ${error.message}`) : error;
     });
-    await Promise.all([
-        written,
-        awaitTransfer(child, () => `${formatSize(output.bytesWritten)} of ${formatSize(bytes)}`),
-    ]);
+}
+
+/** kubectl ignores a failed write, as on a full disk, so this process writes the file. */
+async function copyDatabase({ cluster, pod }: Access, output: Writable): Promise<void> {
+    const child = cluster.kubectl.start(execArguments(pod, ["-c", COPY]), ["ignore", "pipe", "pipe"]);
+    await Promise.all([pipeline(child.stdout!, output), awaitTransfer(child)]).finally(() => child.kill());
 }
 
 /** Prefers a follower, to spare the leader. */
@@ -89,11 +93,12 @@ function chooseSnapshotSource({ members }: View): Member | undefined {
 
 async function inspect(cluster: Cluster, pod: string): Promise<Inspection> {
     const call = cluster.kubectl.run(execArguments(pod, ["-c", INSPECT]));
-    const [freeKiB, dbBytes, state] = (await succeeding(call, `inspect the volume of ${pod}`)).split("\n");
+    const answer = await succeeding(call, `inspect ${pod}`);
+    const [port, password, previousPassword, dbBytes, state] = answer.split("\n");
     return {
+        access: { cluster, pod, port: Number(port), password, previousPassword },
         isCopy: state === "copy",
         hasQuorum: state === "quorum",
         dbBytes: Number(dbBytes),
-        freeBytes: Number(freeKiB) * 1024,
     };
 }

@@ -47,6 +47,8 @@ export class CommandLine {
     state: ClusterState = {};
     /** Shell code that answers a read of Secrets. */
     readSecrets = "exit 1";
+    /** The entry `previous` of the root password's Secret. */
+    previousPassword = "";
     private readonly stubs: string;
     private clusterId?: string;
     private port = 0;
@@ -122,6 +124,7 @@ export class CommandLine {
                 *'get --filename=-'*) ${this.readSecrets} ;;
                 *'get events'*) echo '{"items":[]}' ;;
                 *local-login*) echo 2379; cat ${this.members.passwordFile} ;;
+                *LOCAL_CLIENT_URL*) printf '%s\\n' 2379 ${this.members.password} '${this.previousPassword}' 512 quorum ;;
                 *report.sh*) printf '%s\\n' 'version ${CONTRACT_VERSION}' 'time 1' 'hasQuorum yes' ;;
                 *membership.sh*) ;;
                 *exec*) exit 1 ;;

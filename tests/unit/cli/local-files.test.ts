@@ -40,10 +40,10 @@ describe("etcd-cluster", function () {
             `PATH=/usr/bin:/bin
             case $* in
                 *'config view'*) echo '{}' ;;
-                *saving.* | *archiver.sh*) ${download} ;;
+                *xxd* | *archiver.sh*) ${download} ;;
                 *report.sh*) printf '%s\\n' 'version 1' 'time 1' 'hasQuorum yes' ;;
                 *membership.sh*) ;;
-                *'df -Pk'*) printf '%s\\n' 9000000 512 quorum ;;
+                *LOCAL_CLIENT_URL*) printf '%s\\n' 2378 password '' 512 copy ;;
                 *exec*) exit 1 ;;
                 *events*) echo '{"items":[]}' ;;
                 *) echo '${JSON.stringify({ items: [POD, ARCHIVER] })}' ;;
@@ -111,7 +111,7 @@ describe("etcd-cluster", function () {
     it("snapshot save refuses a directory before the download", () => {
         const { status, stderr } = run("snapshot save bin --overwrite");
         assert.match(stderr, /bin is a directory/);
-        assert.deepEqual([status, machine.calls("kubectl").join().includes("saving")], [2, false]);
+        assert.deepEqual([status, machine.calls("kubectl").join().includes("xxd")], [2, false]);
     });
 
     it("history lists more values than fit in its memory", () => {
