@@ -44,7 +44,7 @@ describe("the recipes", function () {
     });
 
     it("pass the project's type check", async () => {
-        writeProgram(...CHARTS.map((title) => codeOf(title, "docs/clients.md")));
+        writeProgram(...CHARTS.map((title) => codeOf(title, "examples/charts/README.md")));
         await run("npx --no-install tsc");
     });
 
@@ -58,7 +58,7 @@ describe("the recipes", function () {
             monitoringNamespace: "monitoring",
             monitoring: { enabled: true },
         });
-        await run(`set -e\n${CHARTS.flatMap((title) => runbook(title, "docs/clients.md")).join("")}`);
+        await run(`set -e\n${CHARTS.flatMap((title) => runbook(title, "examples/charts/README.md")).join("")}`);
         await run("pulumi up && pulumi preview --expect-no-changes");
     });
 

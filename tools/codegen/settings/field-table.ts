@@ -51,7 +51,9 @@ function meaningOf(field: Property): string {
 /** Empty for a setting without fields of its own. */
 export function fieldTable(key: string): string[] {
     const [component] = Object.values(inferredSchema().resources);
-    const found = rows("", component!.inputProperties![key] as Property);
+    const all = rows("", component!.inputProperties![key] as Property);
+    // The table of `backup` has the stores' fields.
+    const found = key === "recoverStore" ? all.filter((row) => !/^\| `\w+\./.test(row)) : all;
     return found.length === 0
         ? []
         : [`### Fields of \`${key}\``, ["| Field | Meaning |", "|---|---|", ...found].join("\n")];

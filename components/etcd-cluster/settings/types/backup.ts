@@ -202,11 +202,20 @@ export interface EtcdRecoverStore {
     name?: pulumi.Input<string>;
     /** An existing PVC in the cluster's namespace. It is mounted read-only. */
     volume?: pulumi.Input<string>;
-    /** An S3 bucket. Its fields may be Outputs, but not the object itself, which decides which ServiceAccounts are created. */
+    /**
+     * An S3 bucket, with the same fields as in `backup`.
+     * Its fields may be Outputs, but not the object itself, which decides which ServiceAccounts are created.
+     */
     s3?: EtcdBackupS3;
-    /** An Azure container. Its fields may be Outputs, but not the object itself, which decides which ServiceAccounts are created. */
+    /**
+     * An Azure container, with the same fields as in `backup`.
+     * Its fields may be Outputs, but not the object itself, which decides which ServiceAccounts are created.
+     */
     azure?: EtcdBackupAzure;
-    /** A Google Cloud Storage bucket. Its fields may be Outputs, but not the object itself, which decides which ServiceAccounts are created. */
+    /**
+     * A Google Cloud Storage bucket, with the same fields as in `backup`.
+     * Its fields may be Outputs, but not the object itself, which decides which ServiceAccounts are created.
+     */
     gcs?: EtcdBackupGcs;
     /** Run the restore pods as this existing ServiceAccount. Defaults to that of `backup`, if it uses a cloud identity. */
     serviceAccountName?: pulumi.Input<string>;
