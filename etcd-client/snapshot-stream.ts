@@ -6,6 +6,9 @@ import type { Connection } from "./connection";
 
 const STALL_MS = 60_000;
 
+/** For the file of a snapshot. With the default buffer, the stream would wait for the disk after each message. */
+export const SNAPSHOT_WRITING = { highWaterMark: 4 * 2 ** 20, mode: 0o600 };
+
 /** Writes a snapshot that has every acknowledged write. It ends with its SHA-256, which the caller must check. */
 export async function receiveSnapshot(etcd: Connection, output: Writable): Promise<void> {
     async function* blobs(): AsyncGenerator<Buffer> {

@@ -5,7 +5,7 @@ import * as fs from "fs";
 
 import { UPLOADED, RESERVE_BYTES, type UploadName } from "../../components/etcd-cluster/for-cli";
 import type { Connection } from "../../etcd-client/connection";
-import { receiveSnapshot } from "../../etcd-client/snapshot-stream";
+import { receiveSnapshot, SNAPSHOT_WRITING } from "../../etcd-client/snapshot-stream";
 import { callArguments, type Cluster } from "../cluster/cluster";
 import { extractError, waitForExit, succeeding } from "../cluster/kubectl";
 import type { Member } from "../cluster/view";
@@ -59,7 +59,7 @@ export async function sendFile(cluster: Cluster, args: string[], file: string): 
 export function downloadSnapshot(etcd: Connection, file: string): Promise<Snapshot> {
     const part = `${file}.part`;
     return removingAfterwards(part, async () => {
-        await receiveSnapshot(etcd, fs.createWriteStream(part, { mode: 0o600, flush: true }));
+        await receiveSnapshot(etcd, fs.createWriteStream(part, { ...SNAPSHOT_WRITING, flush: true }));
         const snapshot = await checkSnapshot(part);
         fs.renameSync(part, file);
         return snapshot;
@@ -71,7 +71,7 @@ export async function fetchSnapshot(etcd: Connection): Promise<string> {
     const size = formatSize(Number((await etcd.call("Maintenance/Status")).dbSize));
     log(`- reading a snapshot of ${size}`);
     const file = createPrivateFile("");
-    const output = fs.createWriteStream(file);
+    const output = fs.createWriteStream(file, SNAPSHOT_WRITING);
     const progress = (): string => `${formatSize(output.bytesWritten)} of ${size}`;
     await reportingProgress(progress, receiveSnapshot(etcd, output)).catch((error: NodeJS.ErrnoException) => {
         const advice = "Set TMPDIR to a directory with more free space.";

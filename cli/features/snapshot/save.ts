@@ -4,7 +4,7 @@ import type { Writable } from "stream";
 import { pipeline } from "stream/promises";
 
 import { METRICS_PORT } from "../../../components/etcd-cluster/for-cli";
-import { receiveSnapshot } from "../../../etcd-client/snapshot-stream";
+import { receiveSnapshot, SNAPSHOT_WRITING } from "../../../etcd-client/snapshot-stream";
 import { awaitTransfer, checkSnapshot, reportingProgress } from "../../backups/snapshot-file";
 import { execArguments, type Cluster } from "../../cluster/cluster";
 import { withEtcd, type Access } from "../../cluster/connection";
@@ -70,7 +70,8 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
 }
 
 async function download(file: string, bytes: number, receive: (output: Writable) => Promise<void>): Promise<void> {
-    const output = fs.createWriteStream(file, { fd: fs.openSync(file, "wx", 0o600), flush: true });
+    const fd = fs.openSync(file, "wx", SNAPSHOT_WRITING.mode);
+    const output = fs.createWriteStream(file, { ...SNAPSHOT_WRITING, fd, flush: true });
     const progress = (): string => `${formatSize(output.bytesWritten)} of ${formatSize(bytes)}`;
     await reportingProgress(progress, receive(output)).catch((error: NodeJS.ErrnoException) => {
         throw error.syscall === "write" ? new Error(`cannot write ${file}: ${error.message}`) : error;
