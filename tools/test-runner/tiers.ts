@@ -308,7 +308,9 @@ export const cancel = onCluster("cancel", { nodes: 1 });
 /** A benchmark on three nodes. */
 export function clusterBenchmark(name: string, env: NodeJS.ProcessEnv): Tier {
     const extras = async (_: Request, work: string): Promise<Extras> => ({
-        env: name === "commands" ? { ...env, TEST_INITIALIZED: await initializedProject(work) } : env,
+        env: ["commands", "restore"].includes(name)
+            ? { ...env, TEST_INITIALIZED: await initializedProject(work) }
+            : env,
     });
     return {
         ...onCluster("bench", { nodes: 3, tools: ["benchmark"], extras, timeoutSeconds: 0 }),

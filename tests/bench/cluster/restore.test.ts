@@ -10,13 +10,13 @@ import * as path from "path";
 import { createInterface } from "readline";
 
 import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
-import { CLI_BIN } from "../../../tools/cli/etcd-cluster";
 import { must } from "../../../tools/support/run";
 import { Bucket } from "../../support/bucket";
 import { backUp, loseAllVolumes } from "../../support/e2e/backups";
-import { cli, cliOk, diagnosed } from "../../support/e2e/cli";
+import { cli, diagnosed } from "../../support/e2e/cli";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { EtcdView } from "../../support/e2e/etcd";
+import { installedProject } from "../../support/e2e/own-project";
 import { EtcdStack } from "../../support/e2e/stack";
 import { base64, call, login, Writer } from "../../support/shell/client";
 import { waitFor } from "../../support/shell/wait";
@@ -101,11 +101,13 @@ async function floorOfRestore(bucket: Bucket, stored: string): Promise<number> {
     }).finally(() => fs.rmSync(cwd, { recursive: true, maxRetries: 5 }));
 }
 
-/** Runs the command, and prints its progress with the seconds since its start. */
+/** Runs the compiled command, and prints its progress with the seconds since its start. */
 async function follow(stack: EtcdStack, words: string): Promise<void> {
     const began = performance.now();
     const args = ["-n", stack.namespace, ...words.split(" ")];
-    const command = spawn(`${CLI_BIN}/etcd-cluster`, args, { env: stack.environment });
+    const command = spawn(path.join(installedProject(), "node_modules/.bin/etcd-cluster"), args, {
+        env: stack.environment,
+    });
     createInterface(command.stderr).on("line", (line) =>
         print(`  ${((performance.now() - began) / 1000).toFixed(0)} s: ${line.trim().slice(0, 90)}`),
     );
@@ -170,18 +172,21 @@ for (const size of SIZES) {
             const save = await plainSave(view.endpoint, view.password, file);
             const upload = await secondsOf(() => rclone(bucket, file, stored));
             floor = await floorOfRestore(bucket, stored);
-            const seconds = await secondsOf(() => backUp(stack, "bench"));
-            await printSteps(stack, "bench");
             print(`snapshot: ${(fs.statSync(file).size / 1e6).toFixed(0)} MB`);
             print(`save ${save.toFixed(1)} s, upload ${upload.toFixed(1)} s, floor of a restore ${floor.toFixed(1)} s`);
-            print(`a verified backup: ${beside(seconds, save + upload + floor)}, their sum`);
+            // The members hash their databases from the disk for the first backup, unless they are still in the page cache.
+            for (const job of ["first", "second"]) {
+                const seconds = await secondsOf(() => backUp(stack, job));
+                await printSteps(stack, job);
+                print(`the ${job} verified backup: ${beside(seconds, save + upload + floor)}, their sum`);
+            }
             const { backups } = JSON.parse((await cli(stack, "status -o json")).stdout);
             source = `backup:${path.basename(backups.proven).split(".")[0]}`;
         });
 
         it("saved to a file", async () => {
             const plain = await forwardedSave(stack, view.password, file);
-            const seconds = await secondsOf(() => cliOk(stack, `snapshot save ${file} --overwrite`));
+            const seconds = await secondsOf(() => follow(stack, `snapshot save ${file} --overwrite`));
             print(`etcd-cluster snapshot save: ${beside(seconds, plain)} of etcdctl through a port-forward`);
         });
 
