@@ -119,13 +119,16 @@ async function listObjects(cluster: Cluster, kinds: string): Promise<Objects> {
 
 export const readView = async (cluster: Cluster): Promise<View> => observe(await readObjects(cluster, KINDS), false);
 
+/** A view without reports, for which no pod is asked. */
+export const readViewOfObjects = async (cluster: Cluster): Promise<View> => toView(await readObjects(cluster, KINDS));
+
 /** With `hurried`, gives up on a pod that takes much longer than the first one with a quorum. Such a view is only for display. */
 export async function readViewOfAnyVersion(cluster: Cluster, hurried = false): Promise<View> {
     const found = await listObjects(cluster, KINDS);
     return { ...(await observe(found, hurried)), otherVersion: findOtherVersion(memberWorkloads(found)) };
 }
 
-async function observe({ cluster, objects }: Objects, hurried: boolean): Promise<View> {
+function toView({ cluster, objects }: Objects): View {
     if (objects.length === 0) {
         throw new NoCluster(`namespace ${cluster.namespace} has no etcd cluster named ${cluster.name}`);
     }
@@ -135,9 +138,14 @@ async function observe({ cluster, objects }: Objects, hurried: boolean): Promise
         .filter(({ ordinal, pod }) => pod || ordinal < (statefulSet?.spec?.replicas ?? 0));
     const stateMap = findObject({ objects }, "ConfigMap", cluster.names.clusterState);
     const state = stateMap && ((stateMap.data ?? {}) as ClusterState);
+    return { cluster, objects, statefulSet, state, members };
+}
+
+async function observe(found: Objects, hurried: boolean): Promise<View> {
+    const unasked = toView(found);
+    const { cluster, statefulSet, members } = unasked;
     const answer = await askMembers(cluster, members, hurried);
-    const membership = typeof answer === "string" ? { problem: answer } : { membership: answer };
-    const view: View = { cluster, objects, statefulSet, state, members, ...membership };
+    const view: View = { ...unasked, ...(typeof answer === "string" ? { problem: answer } : { membership: answer }) };
     if (view.membership && joinedUrls(view).length > 0) {
         const { name } = members.find(({ report }) => report?.hasQuorum)!;
         view.oldMembers = await askOldMembers(cluster, name, view.membership.members);

@@ -6,7 +6,7 @@ import type { Step } from "../terminal/plan";
 import type { Cluster } from "./cluster";
 import { byState, isHealthy } from "./evidence";
 import type { Code } from "./reason";
-import { clusterTime, readView, memberReason, type Member, type View } from "./view";
+import { clusterTime, isUnasked, readView, memberReason, type Member, type View } from "./view";
 
 const POLL_MS = 2000;
 /** A member may have to receive a database of many gigabytes. */
@@ -19,17 +19,18 @@ export async function awaitView(
     cluster: Cluster,
     goal: string,
     isDone: (view: View) => boolean | Promise<boolean>,
+    read: (cluster: Cluster) => Promise<View> = readView,
 ): Promise<View> {
     const report = logOnce();
     const done = await poll({ everyMs: POLL_MS, limitMs: LIMIT_MINUTES * 60_000 }, async () => {
-        const view = await readView(cluster).catch((error: Error) =>
+        const view = await read(cluster).catch((error: Error) =>
             // An update has changed the cluster's version meanwhile, so waiting cannot help.
             error instanceof Refusal ? afterFirstChange()(error) : report(error.message),
         );
         if (view && (await isDone(view))) {
             return view;
         }
-        for (const member of view?.members.filter((each) => !isHealthy(each)) ?? []) {
+        for (const member of view?.members.filter((each) => !isHealthy(each) && !isUnasked(each)) ?? []) {
             // The advice after the first sentence is for a reader who is not already waiting.
             const { code, text } = memberReason(member);
             const reason = code === "silent" ? "the pod does not answer" : text.split(". ")[0]!;

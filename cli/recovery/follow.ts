@@ -15,7 +15,7 @@ import {
     withdraw,
     type Request,
 } from "../cluster/recovery-request";
-import { memberAt, memberNamed, type Member, type View } from "../cluster/view";
+import { memberAt, memberNamed, readViewOfObjects, type Member, type View } from "../cluster/view";
 import { awaitView, deleteVolume } from "../cluster/wait";
 import { afterFirstChange, EXIT, Refusal } from "../terminal/errors";
 import { log } from "../terminal/output";
@@ -102,7 +102,7 @@ const isUnreachable = ({ pod, execError, isReady }: Member): boolean =>
 async function awaitRecovery(cluster: Cluster, request: Request): Promise<View> {
     const progress = request.backup ? new RestoreProgress(request) : undefined;
     const findRecoveryObstacle = watchRecoveryObstacles();
-    return awaitView(cluster, "the recovery", async (view) => {
+    const isRecovered = async (view: View): Promise<boolean> => {
         await progress?.read(view);
         if (isCompleted(view, request)) {
             const serves = memberAt(view, requestedOrdinal(request)).report?.hasQuorum === true;
@@ -124,7 +124,13 @@ async function awaitRecovery(cluster: Cluster, request: Request): Promise<View> 
         await withdraw(view, request);
         await progress?.abandon(view);
         throw progress ? new Error(`not restored: ${problem}`) : new Refusal(`${problem}.`);
-    });
+    };
+    if (progress) {
+        // Until the members take over, their reports say nothing new, and asking for them takes CPU from the Job.
+        const isDelivered = (view: View) => hasBegun(view, request) || isCompleted(view, request) || isRecovered(view);
+        await awaitView(cluster, "the restore", isDelivered, readViewOfObjects);
+    }
+    return awaitView(cluster, "the recovery", isRecovered);
 }
 
 function watchRecoveryObstacles(): (view: View, request: Request) => string | undefined {

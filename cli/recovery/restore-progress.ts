@@ -59,7 +59,7 @@ export class RestoreProgress {
         if (status?.needs !== "safety-copy") {
             return undefined;
         }
-        return saveSafetyCopy(view, request).then(
+        return saveSafetyCopy(view.cluster, request).then(
             () => undefined,
             (error: Error) => `cannot save the safety copy: ${error.message}. The data is unchanged`,
         );

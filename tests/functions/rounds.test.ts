@@ -45,10 +45,12 @@ describe("a member with a leader", () => {
         assert.equal(pollCount("cluster_state_read_with_statefulset() { echo tries; return 1; }"), 2);
     });
 
-    it("polls every second while a rollback has stopped the writes", () => {
+    it("polls in every round, and has more rounds, while a rollback has stopped the writes", () => {
         const alarm = (id: string, value: number) =>
             `echo 'etcd_debugging_server_alarms{alarm_type="NOSPACE",server_id="${id}"} ${value}' >"$SCRATCH_DIR/metrics.$$"`;
         assert.deepEqual([alarm("1", 1), alarm("1", 0), alarm("a1", 1)].map(pollCount), [2, 1, 1]);
+        const pause = (code: string) => new Shell(START).run(`${code}\nreconcile_idle_seconds`).out.join();
+        assert.deepEqual([alarm("1", 1), alarm("1", 0)].map(pause), ["2", "5"]);
     });
 
     it("never polls less often because a member is missing", () => {

@@ -184,7 +184,8 @@ follow() {
         fi
         if clock_elapsed "$started" "$LONGEST"; then exit_without_backup "the backup did not finish within $LONGEST s"; fi
         event_report_status
-        sleep 1
+        # Each poll starts kubectl twice, which takes CPU from the backup.
+        sleep 2
     done
 }
 

@@ -20,9 +20,14 @@ reconcile_loop() {
     log_phase running
     while :; do
         pause=0.5
-        if reconcile_round && ! reconcile_awaits_rollback; then pause=5; fi
+        if reconcile_round; then pause=$(reconcile_idle_seconds); fi
         sleep "$pause"
     done
+}
+
+# reconcile_idle_seconds: prints the pause between rounds that have nothing to do. A shorter one would slow a rollback's safety backup.
+reconcile_idle_seconds() {
+    if reconcile_awaits_rollback; then echo 2; else echo 5; fi
 }
 
 # reconcile_round: one round; succeeds when nothing is left to do.
