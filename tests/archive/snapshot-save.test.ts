@@ -29,6 +29,7 @@ describe("snapshot save", () => {
         Members.with({}, async (members) => {
             const revision = await members.put("key", "value");
             const cli = new CommandLine(members);
+            await cli.refresh();
             await members.call("auth/user/changepw", { name: "root", password: "previous" });
             assert.match((await cli.run("snapshot save saved.db")).stderr, /authentication failed/);
             cli.previousPassword = "previous";
