@@ -15,7 +15,7 @@ import {
     withdraw,
     type Request,
 } from "../cluster/recovery-request";
-import { memberAt, memberNamed, readViewOfObjects, type Member, type View } from "../cluster/view";
+import { memberAt, memberNamed, readView, readViewOfObjects, type Member, type View } from "../cluster/view";
 import { awaitView, deleteVolume } from "../cluster/wait";
 import { afterFirstChange, EXIT, Refusal } from "../terminal/errors";
 import { log } from "../terminal/output";
@@ -29,6 +29,7 @@ import { undoCommand } from "./safety-copy";
 const GRACE_MS = 45_000;
 /** A pod whose volume does not mount looks like one that is starting. */
 const START_MS = 420_000;
+const ASKING_MS = 30_000;
 
 /** Continues the request of an earlier command. `alreadyDone` means that the data was replaced before this one started. */
 export function resume(view: View, request: Request, options: RecoveryOptions): Promise<number> {
@@ -126,11 +127,22 @@ async function awaitRecovery(cluster: Cluster, request: Request): Promise<View> 
         throw progress ? new Error(`not restored: ${problem}`) : new Refusal(`${problem}.`);
     };
     if (progress) {
-        // Until the members take over, their reports say nothing new, and asking for them takes CPU from the Job.
         const isDelivered = (view: View) => hasBegun(view, request) || isCompleted(view, request) || isRecovered(view);
-        await awaitView(cluster, "the restore", isDelivered, readViewOfObjects);
+        await awaitView(cluster, "the restore", isDelivered, askingRarely());
     }
     return awaitView(cluster, "the recovery", isRecovered);
+}
+
+/** Asking the members takes CPU from the restore Job. But only they know why they do not begin. */
+function askingRarely(): (cluster: Cluster) => Promise<View> {
+    let asked = performance.now();
+    return (cluster) => {
+        if (performance.now() - asked < ASKING_MS) {
+            return readViewOfObjects(cluster);
+        }
+        asked = performance.now();
+        return readView(cluster);
+    };
 }
 
 function watchRecoveryObstacles(): (view: View, request: Request) => string | undefined {

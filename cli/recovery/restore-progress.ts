@@ -59,7 +59,12 @@ export class RestoreProgress {
         if (status?.needs !== "safety-copy") {
             return undefined;
         }
-        return saveSafetyCopy(view.cluster, request).then(
+        // The view may have no reports. After a failed reading, the next poll tries again.
+        const current = await readView(view.cluster).catch(() => undefined);
+        if (!current) {
+            return undefined;
+        }
+        return saveSafetyCopy(current, request).then(
             () => undefined,
             (error: Error) => `cannot save the safety copy: ${error.message}. The data is unchanged`,
         );

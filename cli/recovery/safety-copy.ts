@@ -8,7 +8,7 @@ import { inRestoreJob, type Cluster } from "../cluster/cluster";
 import { withMember } from "../cluster/connection";
 import { succeeding } from "../cluster/kubectl";
 import type { Request } from "../cluster/recovery-request";
-import { findObject, readView, type View } from "../cluster/view";
+import { findObject, type View } from "../cluster/view";
 import { restoreWords } from "../diagnosis/unfinished";
 import { Refusal } from "../terminal/errors";
 import { log } from "../terminal/output";
@@ -28,10 +28,11 @@ export function refuseUnlessWritable(): void {
     }
 }
 
-export async function saveSafetyCopy(cluster: Cluster, request: string): Promise<void> {
+export async function saveSafetyCopy(view: View, request: string): Promise<void> {
+    const { cluster } = view;
     const file = safetyCopyName(cluster, request);
     log(`- saving the current data to ${file}`);
-    await withMember(await readView(cluster), (etcd) => downloadSnapshot(etcd, file));
+    await withMember(view, (etcd) => downloadSnapshot(etcd, file));
     // The file may become the only copy, so its name must survive a power loss too. Windows cannot open a directory.
     if (process.platform !== "win32") {
         const directory = await fs.promises.open(".", "r");

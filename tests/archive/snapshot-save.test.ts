@@ -1,5 +1,6 @@
 // `etcd-cluster snapshot save`, in the states of etcd in which people reach for it.
 import assert from "node:assert/strict";
+import * as fs from "fs";
 import * as path from "path";
 
 import { withSnapshot } from "../../etcd-client/snapshot-file";
@@ -24,6 +25,17 @@ describe("snapshot save", () => {
                 }
             }));
     }
+
+    it("names a full disk, and leaves no file", () =>
+        Members.with({}, async (members) => {
+            for (const key of "abcde") {
+                await members.put(key, "x".repeat(1e6));
+            }
+            const cli = new CommandLine(members);
+            const { status, stderr } = await cli.run("snapshot save saved.db", { setup: "ulimit -f 4096" });
+            assert.match(stderr, /cannot copy a snapshot from db-0 to saved.db.part: EFBIG/);
+            assert.deepEqual([status, fs.readdirSync(cli.directory)], [1, []]);
+        }));
 
     it("logs in with the previous password while etcd does not have the new one", () =>
         Members.with({}, async (members) => {

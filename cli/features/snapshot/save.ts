@@ -26,11 +26,12 @@ interface Inspection {
 const DATA_ROOT = "/var/run/etcd";
 
 /**
- * Prints etcd's local port, root's password and its previous one, the database's size, and then `copy` for a volume from another
- * namespace, or `quorum`.
+ * Prints one line each: etcd's local port, root's password and its previous one in base64, the database's size, and `copy` for a volume
+ * from another namespace, or `quorum`.
  */
 const INSPECT = `. /scripts/lib/env.sh
-printf '%s\\n' "\${LOCAL_CLIENT_URL##*:}" "$(cat "$PASSWORD_FILE")" "$(cat "$SECRETS_DIR/root-password/previous" 2>/dev/null)"
+echo "\${LOCAL_CLIENT_URL##*:}"
+for file in "$PASSWORD_FILE" "$SECRETS_DIR/root-password/previous"; do printf %s "$(cat "$file" 2>/dev/null)" | base64 | tr -d '\\n'; echo; done
 stat -c %s ${DATA_ROOT}/default.etcd/member/snap/db 2>/dev/null || echo 0
 grep -Eqs '^HELD: .* (copied from|comes from another) namespace' /state/status && echo copy && exit
 timeout 5 wget -Y off -q -O /dev/null 'http://127.0.0.1:${METRICS_PORT}/readyz?exclude=data_corruption' && echo quorum
@@ -60,7 +61,9 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
     return removingAfterwards(part, async () => {
         await download(part, dbBytes, (output) =>
             isCopy ? copyDatabase(access, output) : withEtcd(access, (etcd) => receiveSnapshot(etcd, output)),
-        );
+        ).catch((error: Error) => {
+            throw new Error(`cannot copy a snapshot from ${name} to ${part}: ${error.message}. Run the command again.`);
+        });
         const saved = await checkSnapshot(part);
         refuseToReplace(file, options);
         fs.renameSync(part, file);
@@ -73,9 +76,7 @@ async function download(file: string, bytes: number, receive: (output: Writable)
     const fd = fs.openSync(file, "wx", SNAPSHOT_WRITING.mode);
     const output = fs.createWriteStream(file, { ...SNAPSHOT_WRITING, fd, flush: true });
     const progress = (): string => `${formatSize(output.bytesWritten)} of ${formatSize(bytes)}`;
-    await reportingProgress(progress, receive(output)).catch((error: NodeJS.ErrnoException) => {
-        throw error.syscall === "write" ? new Error(`cannot write ${file}: ${error.message}`) : error;
-    });
+    await reportingProgress(progress, receive(output));
 }
 
 /** kubectl ignores a failed write, as on a full disk, so this process writes the file. */
@@ -95,7 +96,8 @@ function chooseSnapshotSource({ members }: View): Member | undefined {
 async function inspect(cluster: Cluster, pod: string): Promise<Inspection> {
     const call = cluster.kubectl.run(execArguments(pod, ["-c", INSPECT]));
     const answer = await succeeding(call, `inspect ${pod}`);
-    const [port, password, previousPassword, dbBytes, state] = answer.split("\n");
+    const [port, current = "", previous = "", dbBytes, state] = answer.split("\n");
+    const [password, previousPassword] = [current, previous].map((text) => Buffer.from(text, "base64").toString());
     return {
         access: { cluster, pod, port: Number(port), password, previousPassword },
         isCopy: state === "copy",

@@ -124,7 +124,7 @@ export class CommandLine {
                 *'get --filename=-'*) ${this.readSecrets} ;;
                 *'get events'*) echo '{"items":[]}' ;;
                 *local-login*) echo 2379; cat ${this.members.passwordFile} ;;
-                *LOCAL_CLIENT_URL*) printf '%s\\n' 2379 ${this.members.password} '${this.previousPassword}' 512 quorum ;;
+                *LOCAL_CLIENT_URL*) printf '%s\\n' 2379 ${btoa(this.members.password)} '${btoa(this.previousPassword)}' 512 quorum ;;
                 *report.sh*) printf '%s\\n' 'version ${CONTRACT_VERSION}' 'time 1' 'hasQuorum yes' ;;
                 *membership.sh*) ;;
                 *exec*) exit 1 ;;

@@ -43,7 +43,7 @@ describe("etcd-cluster", function () {
                 *xxd* | *archiver.sh*) ${download} ;;
                 *report.sh*) printf '%s\\n' 'version 1' 'time 1' 'hasQuorum yes' ;;
                 *membership.sh*) ;;
-                *LOCAL_CLIENT_URL*) printf '%s\\n' 2378 password '' 512 copy ;;
+                *LOCAL_CLIENT_URL*) printf '%s\\n' 2378 '' '' 512 copy ;;
                 *exec*) exit 1 ;;
                 *events*) echo '{"items":[]}' ;;
                 *) echo '${JSON.stringify({ items: [POD, ARCHIVER] })}' ;;
@@ -99,7 +99,7 @@ describe("etcd-cluster", function () {
             "trap '' XFSZ; head -c 9000000 /dev/zero; true",
             SMALL_DISK,
         );
-        assert.match(stderr, /cannot write s.db.part: EFBIG/);
+        assert.match(stderr, /cannot copy a snapshot from db-0 to s.db.part: EFBIG/);
         assert.deepEqual([status, leftovers()], [1, []]);
     });
 
