@@ -1,4 +1,4 @@
-// `npm run bench -- backup` measures the cost of a backup and its effect on write latency, for docs/performance.md. It
+// `npm run bench -- backup` measures the cost of a backup and its effect on write latency. It
 // asserts no figure.
 import { randomBytes } from "crypto";
 import * as fs from "fs";

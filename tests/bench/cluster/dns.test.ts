@@ -1,4 +1,4 @@
-// `npm run bench -- dns` measures how much a DNS cache slows planned changes, for docs/performance.md. It asserts no
+// `npm run bench -- dns` measures how much a DNS cache slows planned changes. It asserts no
 // figure.
 import { setDnsCache } from "../../../tools/dev-cluster/kubernetes/dns";
 import { seed } from "../../support/e2e/data";
