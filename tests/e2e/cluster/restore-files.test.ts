@@ -106,19 +106,27 @@ describe("a stack without backups", function () {
     }
 
     /** Starts a restore, and kills the Job's pod without a chance to clean up. */
-    async function killingPodWhen(hasCome: () => Promise<unknown>, code: number): Promise<string> {
+    async function killingPodWhen(hasCome: () => Promise<unknown>, code: number, setup = ":"): Promise<string> {
         await put("state", "later");
         const field = 'jsonpath={..containerStatuses[?(@.name=="place")].containerID}';
         const kill = async () => {
             await waitFor("the moment to kill", hasCome, { limit: 600 });
             const id = await stack.kubectl("get", "pods", "-l", `job-name=${stack.name}-restore-now`, "-o", field);
             killContainer(id.replace(/^.*\/\//, ""));
+            fs.writeFileSync(path.join(directory, "killed"), "");
         };
-        return (await Promise.all([run("etcd-cluster restore snapshot.db", code), kill()]))[0];
+        const line = `${setup} && etcd-cluster -n ${stack.namespace} restore snapshot.db`;
+        return (await Promise.all([run(line, code), kill()]))[0];
     }
 
     it("keeps its data and takes writes again if the Job is killed while writes are stopped", async () => {
-        assert.match(await killingPodWhen(MOMENTS["writes are stopped"]!, 1), /not restored/);
+        // A small safety copy is saved before the test could notice the alarm, so its download waits for the kill.
+        const slowKubectl = `#!/bin/sh
+            case $* in *port-forward*) until [ -e killed ]; do sleep 1; done ;; esac
+            PATH=\${PATH#*:} exec kubectl "$@"`;
+        fs.writeFileSync(path.join(directory, "kubectl"), slowKubectl, { mode: 0o755 });
+        const text = await killingPodWhen(MOMENTS["writes are stopped"]!, 1, 'export PATH="$PWD:$PATH"');
+        assert.match(text, /not restored/);
         assert.equal(await get("state"), "later");
         await put("state", "writable");
     });
