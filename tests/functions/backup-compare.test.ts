@@ -53,6 +53,19 @@ describe("the revision at which a backup is compared", () => {
     });
 });
 
+describe("the timeout for a hash", () => {
+    const seconds = (bytes: number) =>
+        answered(
+            [],
+            `facts_get() { echo ${bytes}; }; query_etcd() { echo "$1" >&2; return 1; }; compare_read_hash url 0 || true`,
+        ).said;
+
+    it("grows with the database, which a member may have to read from its disk", () => {
+        assert.match(String(seconds(20_000)), /^120\b/);
+        assert.match(String(seconds(8_000_000_000)), /^1120\b/);
+    });
+});
+
 describe("a restored etcd that reports no hash", () => {
     it("is not compared with any member", () => {
         const { output, requests } = answered([UNREACHABLE, SAME], 'compare_hashes || echo "$CAUSE: $WHY"', [voter(0)]);

@@ -11,11 +11,14 @@
 # Sets: AGREED ANSWERED CAUSE COMPACTED CTL_ERROR HASH NEWEST REVISION WHY
 
 TRIES=${TRIES:-3}
-HASH_SECONDS=${HASH_SECONDS:-120}         # timeout for hashing a whole database
+HASH_SECONDS=120                          # timeout for hashing a small database
+HASH_BYTES_PER_SECOND=8000000             # etcd reads a database that is not in the page cache page by page
 
 # compare_read_hash URL REVISION: sets HASH, COMPACTED and NEWEST (that etcd's current revision); fails with CTL_ERROR.
 compare_read_hash() {
-    query_etcd "$HASH_SECONDS" "$1" endpoint hashkv --rev="$2" -w json >"$SCRATCH_DIR/answer.$$" || return 1
+    local limit
+    limit=$((HASH_SECONDS + $(facts_get size) / HASH_BYTES_PER_SECOND))
+    query_etcd "$limit" "$1" endpoint hashkv --rev="$2" -w json >"$SCRATCH_DIR/answer.$$" || return 1
     HASH=$(json_number "$SCRATCH_DIR/answer.$$" hash)
     COMPACTED=$(json_number "$SCRATCH_DIR/answer.$$" compact_revision)
     NEWEST=$(json_number "$SCRATCH_DIR/answer.$$" revision)
