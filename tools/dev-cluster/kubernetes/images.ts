@@ -22,8 +22,8 @@ import type { Context } from "./daemons";
 
 interface Image {
     name: string;
-    /** The name that stacks of earlier formats use. They get the same programs. */
-    alias?: string;
+    /** The names that stacks of earlier formats use. They get the same programs. */
+    aliases?: string[];
     /** The toolchain's programs, by their path in the image. */
     files: Record<string, string>;
     links?: Record<string, string>;
@@ -69,7 +69,7 @@ export const IMAGES: Record<string, Image> = {
         files: { "bin/busybox": "busybox" },
         links: Object.fromEntries(["sh", "mkdir", "rm", "sleep", "cat"].map((applet) => [`bin/${applet}`, "busybox"])),
     },
-    etcd: { ...etcd(`v${ETCD}`, ""), alias: `${ETCD_REPOSITORY}:v${FORMAT_5_IMAGES.version}` },
+    etcd: { ...etcd(`v${ETCD}`, ""), aliases: [`${ETCD_REPOSITORY}:v${FORMAT_5_IMAGES.version}`] },
     ...Object.fromEntries(
         Object.keys(OTHER_ETCDS).map((version) => [otherTag(version), etcd(otherTag(version), `-${version}`)]),
     ),
@@ -89,21 +89,25 @@ export const IMAGES: Record<string, Image> = {
             ]),
         ),
     },
-    rclone: { name: DEFAULT_IMAGES.rclone, alias: FORMAT_5_IMAGES.rclone, files: { "usr/local/bin/rclone": "rclone" } },
+    rclone: {
+        name: DEFAULT_IMAGES.rclone,
+        aliases: [FORMAT_5_IMAGES.rclone],
+        files: { "usr/local/bin/rclone": "rclone" },
+    },
     // Always tagged as the program's default image, but it holds the Node.js that runs these tools.
     node: {
         name: DEFAULT_IMAGES.node,
-        alias: FORMAT_5_IMAGES.node,
+        aliases: [FORMAT_5_IMAGES.node, "docker.io/library/node:22.24.0-alpine"],
         files: { "usr/local/bin/node": "node" },
         isDynamic: true,
     },
     // The backup store of the tutorial and the tests.
     versitygw: { name: `ghcr.io/versity/versitygw:v${VERSITYGW}`, files: { "usr/local/bin/versitygw": "versitygw" } },
     // Always tagged as the program's default image, even when another Kubernetes version is tested.
-    kubectl: { name: DEFAULT_IMAGES.kubectl, alias: FORMAT_5_IMAGES.kubectl, files: { "bin/kubectl": "kubectl" } },
+    kubectl: { name: DEFAULT_IMAGES.kubectl, aliases: [FORMAT_5_IMAGES.kubectl], files: { "bin/kubectl": "kubectl" } },
 };
 
-const ENVIRONMENT = ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"];
+const PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /** A node's container runtime, as the target of an import. */
 export interface Runtime {
@@ -133,15 +137,16 @@ export async function importImages({ home, tools, sandbox }: Context, runtimes: 
 
 /** Writes an archive in the format of `docker save`: one layer, its configuration and a manifest. */
 async function writeArchive(image: Image, tools: Record<string, string>, file: string): Promise<void> {
-    const layer = await toBuffer((tar) => addFiles(tar, image, tools));
+    const libraries = image.isDynamic ? Object.values(image.files).flatMap((tool) => librariesOf(tools[tool]!)) : [];
+    const layer = await toBuffer((tar) => addFiles(tar, image, tools, [...libraries, ...KUBECTL_NEEDS]));
     const config = JSON.stringify({
         architecture: process.arch === "x64" ? "amd64" : process.arch,
         os: "linux",
-        config: { Env: ENVIRONMENT, ...(image.command && { Entrypoint: image.command }) },
+        config: { Env: environmentFor(libraries), ...(image.command && { Entrypoint: image.command }) },
         rootfs: { type: "layers", diff_ids: [`sha256:${sha256(layer)}`] },
     });
     const name = `${sha256(config)}.json`;
-    const tags = [image.name, image.alias, `${MIRROR}/${image.name}`].filter(Boolean);
+    const tags = [image.name, ...(image.aliases ?? []), `${MIRROR}/${image.name}`];
     const manifest = JSON.stringify([{ Config: name, RepoTags: tags, Layers: ["layer.tar"] }]);
     const archive = await toBuffer((tar) => {
         tar.entry({ name: "layer.tar" }, layer);
@@ -151,10 +156,14 @@ async function writeArchive(image: Image, tools: Record<string, string>, file: s
     fs.writeFileSync(file, archive);
 }
 
-function addFiles(tar: Pack, { files, links = {}, isDynamic }: Image, tools: Record<string, string>): void {
+/** The image lacks the loader's cache, through which this machine finds libraries outside the standard directories. */
+function environmentFor(libraries: string[]): string[] {
+    const directories = [...new Set(libraries.map((library) => path.dirname(library)))];
+    return directories.length > 0 ? [PATH, `LD_LIBRARY_PATH=${directories.join(":")}`] : [PATH];
+}
+
+function addFiles(tar: Pack, { files, links = {} }: Image, tools: Record<string, string>, libraries: string[]): void {
     const programs = Object.entries(files).map(([file, tool]) => [file, tools[tool]!] as const);
-    const own = isDynamic ? programs.flatMap(([, source]) => librariesOf(source)) : [];
-    const libraries = [...own, ...KUBECTL_NEEDS];
     const sources = new Map([...programs, ...libraries.map((library) => [library.slice(1), library] as const)]);
     const paths = [...sources.keys(), ...Object.keys(links), "tmp/x", "etc/x"];
     const directories = new Set(paths.flatMap((file) => parents(file)));

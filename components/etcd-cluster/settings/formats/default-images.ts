@@ -16,7 +16,7 @@ export const DEFAULT_IMAGES: DefaultImages = {
     version: TESTED_VERSIONS["3.6"]!,
     kubectl: "registry.k8s.io/kubectl:v1.36.8",
     rclone: "docker.io/rclone/rclone:1.76.1",
-    node: "docker.io/library/node:22.24.0-alpine",
+    node: "docker.io/library/node:26.15.1-alpine",
 };
 
 /** The defaults of formats 1 to 5, which did not record them. */

@@ -109,7 +109,7 @@ export interface EtcdBackup {
     image?: pulumi.Input<string>;
     /**
      * Image with Node.js 20 or later on its PATH, for restores, listings and continuous backups. A new stack defaults to
-     * `docker.io/library/node:22.24.0-alpine`, from `imageRegistry` if that is set.
+     * `docker.io/library/node:26.15.1-alpine`, from `imageRegistry` if that is set.
      */
     nodeImage?: pulumi.Input<string>;
 }

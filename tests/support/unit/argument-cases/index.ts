@@ -40,7 +40,7 @@ export const DEFAULTS: Partial<EtcdOptions> = {
         etcd: "gcr.io/etcd-development/etcd:v3.6.18",
         kubectl: "registry.k8s.io/kubectl:v1.36.8",
         rclone: "docker.io/rclone/rclone:1.76.1",
-        node: "docker.io/library/node:22.24.0-alpine",
+        node: "docker.io/library/node:26.15.1-alpine",
     },
     version: "3.6.18",
     allowVulnerableVersion: false,
