@@ -127,8 +127,8 @@ async function go(args: string[], cwd: string, report?: Report): Promise<string>
     });
 }
 
-/** From this minor version on, Go downloads the toolchain that a module requires. */
-const MIN_GO_MINOR = 24;
+/** The version in the checkout's go.mod files. */
+const MIN_GO_MINOR = 27;
 
 async function requireGo(task: string): Promise<void> {
     const version = await must(["go", "version"]).catch(() => "");

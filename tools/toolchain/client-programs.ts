@@ -13,8 +13,8 @@ const WORKER_FILES = ["worker.go", "worker.cjs", "Worker.java", "worker_grpc.py"
 /** The mount path of the client Secret. The lookbehind skips import paths such as go.etcd.io/etcd/client. */
 const MOUNTED = /(?<![\w.])\/etcd\//g;
 
-const LIBRARIES = { go: "go.etcd.io/etcd/client/v3@v3.6.16", js: "etcd3@1.1.2" };
-const PYTHON = ["requests==2.32.5", "etcd-sdk-python==0.0.7", "grpcio==1.86.1", "protobuf==7.37.1"];
+const LIBRARIES = { go: "go.etcd.io/etcd/client/v3@v3.7.5", js: "etcd3@1.1.2" };
+const PYTHON = ["requests==2.34.2", "etcd-sdk-python==0.0.7", "grpcio==1.86.1", "protobuf==7.37.1"];
 const JAVA = { group: "io.etcd", artifact: "jetcd-core", version: "0.8.7" };
 
 /** The command that runs each language's program, from the directory that {@link clientPrograms} returns. */

@@ -7,7 +7,7 @@ import { must } from "../support/run";
 import { fill } from "./build";
 import { find, install } from "./packages";
 
-const PATRONI = "4.1.5";
+const PATRONI = "4.1.6";
 /** Debian installs each major version of PostgreSQL in a subdirectory, outside PATH. */
 const POSTGRESQL_VERSIONS = "/usr/lib/postgresql";
 const NO_MAIN_CLUSTER = "/etc/postgresql-common/createcluster.d/pulumi-etcd.conf";

@@ -14,8 +14,8 @@ function required(directory: string, module: string): string {
     return version;
 }
 
-export const PULUMI = "3.259.0";
-export const PULUMI_YAML = "1.36.0";
+export const PULUMI = "3.280.0";
+export const PULUMI_YAML = "1.41.1";
 /** For kind. It must be within one minor version of kind's default Kubernetes. */
 export const KUBECTL = "1.36.8";
 /** A version that releases.ts has binaries of. `TEST_KUBERNETES` selects another one to test on. */
@@ -48,7 +48,7 @@ export const SHELLCHECK = "0.11.0";
 export const PROMTOOL = "2.53.3";
 export const ACTIONLINT = "1.7.12";
 /** The Azure Storage emulator, for a drill. */
-export const AZURITE = "3.37.0";
+export const AZURITE = "3.38.0";
 /** Enforces NetworkPolicies, which the local cluster's network plugin does not. */
 export const KUBE_NETWORK_POLICIES = required("addons", "sigs.k8s.io/kube-network-policies");
 /** Tests use only cert-manager's CRDs. cert-manager itself does not run in them. */

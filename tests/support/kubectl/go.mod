@@ -1,6 +1,6 @@
 module resident-kubectl
 
-go 1.24.0
+go 1.27.0
 
 require (
 	github.com/spf13/cobra v1.9.1

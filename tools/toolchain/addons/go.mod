@@ -1,6 +1,6 @@
 module addons
 
-go 1.26.3
+go 1.27.0
 
 tool sigs.k8s.io/kube-network-policies/cmd
 

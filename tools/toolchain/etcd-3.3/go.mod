@@ -1,7 +1,7 @@
 // The last etcd of the 3.3 line, which is older than modules: these are the versions that it was written for.
 module etcd-3.3
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	github.com/coreos/etcd
