@@ -1,6 +1,7 @@
 /** The command line of `etcd-cluster`. docs/commands.md is generated from it. */
 import { Command, Option } from "commander";
 
+import { requireNodeVersion } from "../components/etcd-cluster/for-cli";
 import { refuseInvalidUtf8 } from "./command-line";
 import { addAccess } from "./features/access/command";
 import { addBackup } from "./features/backup/command";
@@ -24,7 +25,7 @@ import { addSnapshot } from "./features/snapshot/command";
 import { addStatus } from "./features/status/command";
 import { addUsage } from "./features/usage/command";
 import { packageVersion } from "./support/version";
-import { EXIT, EXIT_MEANINGS } from "./terminal/errors";
+import { EXIT, EXIT_MEANINGS, UsageError } from "./terminal/errors";
 
 export const EXIT_CODES = Object.entries(EXIT).map(
     ([key, code]) => `${code}  ${EXIT_MEANINGS[key as keyof typeof EXIT]}`,
@@ -46,6 +47,7 @@ export function createProgram(): Command {
         .configureHelp({ showGlobalOptions: true })
         .showHelpAfterError("For the options and examples, add --help.")
         .addHelpText("after", ["", "Exit codes:", ...EXIT_CODES.map((line) => `  ${line}`)].join("\n"))
+        .hook("preAction", () => requireNodeVersion(UsageError))
         .hook("preAction", ({ args }) => args.forEach(refuseInvalidUtf8))
         .exitOverride();
     addInit(program);

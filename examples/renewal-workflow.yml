@@ -23,7 +23,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - uses: pulumi/actions@v6 # without a command, this only installs the CLI
       - run: npm ci
       - run: install -m 600 -D /dev/stdin ~/.kube/config <<<"$KUBECONFIG_CONTENT"

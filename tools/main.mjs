@@ -7,9 +7,8 @@ import { fileURLToPath } from "node:url";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
 
-const [major, minor] = process.versions.node.split(".").map(Number);
-if (major < 20 || (major === 20 && minor < 19)) {
-    console.error(`Node.js 20.19 or later is needed; this is ${process.versions.node}.`);
+if (parseInt(process.versions.node) < 26) {
+    console.error(`Node.js 26 or later is needed; this is ${process.versions.node}.`);
     process.exit(1);
 }
 

@@ -14,19 +14,18 @@ concurrency:
 
 jobs:
   test:
-    name: ${{ matrix.command }} on Node.js ${{ matrix.node }}
+    name: ${{ matrix.command }}
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { node: 24, command: npm test }
-          - { node: 20, command: npm test -- unit }
-          - { node: 24, command: npm test -- all --file tests/scripts/ }
-          - { node: 24, command: npm test -- all --file tests/archive/ }
-          - { node: 24, command: npm test -- all --file examples/installation }
-          - { node: 24, command: npm test -- all --file e2e/project/ }
+        command:
+          - npm test
+          - npm test -- all --file tests/scripts/
+          - npm test -- all --file tests/archive/
+          - npm test -- all --file examples/installation
+          - npm test -- all --file e2e/project/
     steps:
       - uses: actions/checkout@v5
         with:
@@ -35,7 +34,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version-file: .node-version
       - uses: actions/setup-go@v6
         with:
           go-version: stable

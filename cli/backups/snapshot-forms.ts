@@ -49,8 +49,8 @@ async function unpack(file: string, isZip: boolean, maxBytes: number): Promise<s
     log(`- unpacking ${file}`);
     const plain = createPrivateFile("");
     try {
-        const input = isZip ? [await openOnlyEntry(file)] : [fs.createReadStream(file), createGunzip()];
-        await pipeline([...input, limitTo(maxBytes), fs.createWriteStream(plain)]);
+        const input = isZip ? await openOnlyEntry(file) : fs.createReadStream(file).compose(createGunzip());
+        await pipeline(input, limitTo(maxBytes), fs.createWriteStream(plain));
     } catch (error) {
         const { code, message } = error as NodeJS.ErrnoException;
         const advice = code === "ENOSPC" ? " Set TMPDIR to a directory with more free space." : "";

@@ -42,7 +42,7 @@ export function findPodFailure(pod: V1Pod, reporter?: string): string | undefine
 }
 
 export const oldestFirst = (events: CoreV1Event[]): CoreV1Event[] =>
-    [...events].sort((a, b) => +new Date(a.lastTimestamp ?? 0) - +new Date(b.lastTimestamp ?? 0));
+    events.toSorted((a, b) => +new Date(a.lastTimestamp ?? 0) - +new Date(b.lastTimestamp ?? 0));
 
 export interface JobPods {
     /** Oldest first. Absent if they could not be read, because the API server may be briefly unavailable. */

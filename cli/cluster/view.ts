@@ -259,7 +259,7 @@ export const memberNamed = (view: View, name: string): Member => memberAt(view, 
 /** The followers, highest ordinal first, and then the leader. */
 export function leaderLast({ members }: Pick<View, "members">): Member[] {
     const leads = ({ report }: Member) => Number(report?.metrics?.role === "leader");
-    return [...members].sort((a, b) => leads(a) - leads(b) || b.ordinal - a.ordinal);
+    return members.toSorted((a, b) => leads(a) - leads(b) || b.ordinal - a.ordinal);
 }
 
 /** Codes for the reasons that Kubernetes gives a pod or container that does not start. */

@@ -43,6 +43,7 @@ import { sameObjects } from "./update/preflight/same-objects";
 import { leavesWorkingStore } from "./update/preflight/store-change";
 import { summary } from "./update/preflight/summary";
 import { Resumption } from "./update/resume";
+import { requireNodeVersion } from "./util/node-version";
 import { isUnresolved } from "./util/unresolved";
 
 /**
@@ -94,6 +95,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
     // Pulumi's schema inference cannot describe a pod spec, so `pod` is untyped here. ../index.ts restores its type.
     // eslint-disable-next-line @typescript-eslint/no-explicit-any
     constructor(name: string, args: EtcdClusterArgs<any> = {}, opts: pulumi.ComponentResourceOptions = {}) {
+        requireNodeVersion(pulumi.RunError);
         args = normalized(args);
         validate(args);
         const awaited = awaitArguments(args);

@@ -40,6 +40,7 @@ export { attempt } from "./util/attempt";
 export { expandHome, isInline, settingText, type ProviderSettings } from "./util/kubeconfig";
 export { targetOf, type Target } from "./util/kubernetes-target";
 export { selects } from "./util/label-selector";
+export { requireNodeVersion } from "./util/node-version";
 export { poll } from "./util/poll";
 export { quoted } from "./util/quoted";
 export { parseYaml } from "./util/yaml";

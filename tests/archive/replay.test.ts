@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import * as fs from "fs";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { Site } from "../support/archive/archiver";
 import { VERSIONS, type Members } from "../support/archive/members";
@@ -84,9 +84,12 @@ describe("a replay gives the keys, revisions, leases and hash that etcd had", ()
                         await archiver.until("the watch", (status) => status.revision === revision);
                         return revision;
                     };
-                    const targets = fc.sample(fc.integer({ min: 10, max: STEPS - 1 }), { seed, numRuns: TARGETS });
+                    const targets = await fc.sample(fc.integer({ min: 10, max: STEPS - 1 }), {
+                        seed,
+                        numRuns: TARGETS,
+                    });
                     const states = [];
-                    for (const [index, [method, body]] of fc.sample(step, { seed, numRuns: STEPS }).entries()) {
+                    for (const [index, [method, body]] of (await fc.sample(step, { seed, numRuns: STEPS })).entries()) {
                         const request =
                             method === "compact"
                                 ? members.call("kv/compaction", { revision: Math.max(1, (await seen()) - body.behind) })
@@ -116,11 +119,11 @@ describe("every point that is listed restores with the right hash", () => {
             Site.with({ count: 3 }, async (site) => {
                 const { members } = site;
                 const settings = { VERIFY_SECONDS: "5", WINDOW_SECONDS: "60" };
-                const losses = fc.sample(fc.noBias(fc.nat(2)), { seed, numRuns: 1000 });
+                const losses = await fc.sample(fc.noBias(fc.nat(2)), { seed, numRuns: 1000 });
                 site.store.loseResponses(() => losses.pop() === 0);
                 let archiver = site.archiver(settings);
                 await archiver.caughtUp();
-                const choices = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 100 });
+                const choices = await fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 100 });
                 const choose = <T>(all: T[]) => all[choices.pop()! % all.length];
                 const faults = [
                     async () => {
@@ -146,7 +149,9 @@ describe("every point that is listed restores with the right hash", () => {
                         fs.rmSync(site.fileOf(choose(site.files(kind))!));
                     }),
                 ];
-                const steps = fc.sample(step, { seed, numRuns: STEPS }).filter(([method]) => method !== "compact");
+                const steps = (await fc.sample(step, { seed, numRuns: STEPS })).filter(
+                    ([method]) => method !== "compact",
+                );
                 for (const fault of [...faults, choose(faults)!].sort(() => choose([-1, 1])!)) {
                     for (const [method, body] of steps.splice(0, 60)) {
                         await members.call(method, body).catch(ignoreRefusal);

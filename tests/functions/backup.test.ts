@@ -72,9 +72,9 @@ const directories = fc
     });
 
 describe("retention", () => {
-    it("never deletes a backup that it must keep, whatever the directory contains", function () {
+    it("never deletes a backup that it must keep, whatever the directory contains", async function () {
         this.timeout(120_000);
-        fc.assert(
+        await fc.assert(
             fc.property(directories, ({ verified, names, foreign, keep, current }) => {
                 const deleted = new Set(expired(names, current, keep));
                 if (!verified.includes(current)) {

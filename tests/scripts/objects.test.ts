@@ -164,19 +164,19 @@ describe("the program's manifests", () => {
 
     it("are accepted by a real API server for arbitrary arguments that pass validation", async () => {
         const validArgs = plausibleArgs.filter((args) => problemsOf(args).length === 0);
-        const property = fc.asyncProperty(validArgs, async (args) => void (await dryRun(args)));
+        const property = fc.property(validArgs, async (args) => void (await dryRun(args)));
         await fc.assert(property, { seed: SEED, numRuns: RUNS });
     });
 
     it("are accepted for borderline values and spellings that pass the preview", async () => {
         // No shrinking: each step would be a dry run.
-        const property = fc.asyncProperty(borderlineArgs, async (args) => void (await dryRun(args)));
+        const property = fc.property(borderlineArgs, async (args) => void (await dryRun(args)));
         await fc.assert(property, { seed: SEED, numRuns: RUNS, endOnFailure: true });
     });
 
     it("are accepted with any schedule and time zone that pass the preview", async () => {
         const pod = { restartPolicy: "Never", containers: [{ name: "a", image: "a" }] };
-        const cronJobs = fc.sample(borderlineTimes, { seed: SEED, numRuns: 300 }).map((times, n) => ({
+        const cronJobs = (await fc.sample(borderlineTimes, { seed: SEED, numRuns: 300 })).map((times, n) => ({
             apiVersion: "batch/v1",
             kind: "CronJob",
             metadata: { name: `times-${n}`, namespace: "default" },

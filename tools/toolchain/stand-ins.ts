@@ -75,7 +75,7 @@ function bundle(programs: string[], sources: string, directory: string): void {
         absWorkingDir: CHECKOUT,
         bundle: true,
         platform: "node",
-        target: "node20",
+        target: "node26",
         banner: { js: "#!/usr/bin/env node" },
         outdir: directory,
         write: false,

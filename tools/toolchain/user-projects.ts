@@ -80,6 +80,6 @@ async function createProject(project: string, source: string): Promise<void> {
     fs.writeFileSync(path.join(project, "tsconfig.json"), JSON.stringify(TSCONFIG));
     const install = (...packages: string[]): Promise<string> =>
         must(["npm", "install", "--no-audit", "--no-fund", ...packages], { cwd: project });
-    await install(...NEWEST_SDKS, "typescript@5", "@types/node@20");
+    await install(...NEWEST_SDKS, "typescript@5", "@types/node@26");
     await install(source);
 }

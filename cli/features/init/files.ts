@@ -23,14 +23,17 @@ runtime:
 const PULUMI_TSCONFIG = `// Pulumi skips the type check, which would take half of a preview's time. Editors and \`npx tsc\` run it.
 {
   "extends": "./tsconfig.json",
-  "compilerOptions": { "noCheck": true, "target": "ES2022" }
+  "compilerOptions": { "noCheck": true, "target": "ES2025" }
 }
 `;
 
 const COMPILER_OPTIONS = {
-    target: "ES2022",
+    target: "ES2025",
     module: "nodenext",
     moduleResolution: "nodenext",
+    // Without it, ts-node fails on a file in a subdirectory.
+    rootDir: ".",
+    types: ["node"],
     strict: true,
     skipLibCheck: true,
     noEmit: true,

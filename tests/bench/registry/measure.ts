@@ -30,7 +30,7 @@ async function withRegistry({ members }: Site, leases: number, during: () => Pro
         await during();
         const after = await sample();
         child.stdin.end();
-        const { lost, failed, slowest } = JSON.parse((await lines.next()).value);
+        const { lost, failed, slowest } = JSON.parse((await lines.next()).value!);
         const rate = (figure: "cpu" | "renewals") => (after[figure] - before[figure]) / (after.time - before.time);
         print(`${lost} renewed leases were lost, ${failed} requests failed, and the slowest took ${slowest} ms`);
         print(`the member used ${rate("cpu").toFixed(2)} CPUs for ${rate("renewals").toFixed(0)} renewals/s`);

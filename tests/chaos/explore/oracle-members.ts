@@ -1,6 +1,6 @@
 /** The invariants for members and their data. */
 import type { History, ListSeen } from "./history";
-import { type Carried, carriedOut, groupBy, LATE, type Violation } from "./violation";
+import { type Carried, carriedOut, LATE, type Violation } from "./violation";
 
 /** Finds pods that joined the member list while their disk was not writable. */
 export function unwritableJoin({ lists, spans }: History): Violation[] {
@@ -32,7 +32,7 @@ export function unwritableJoin({ lists, spans }: History): Violation[] {
 export function desiredMemberRemoved(history: History): Violation[] {
     const recoveries = carriedOut(history);
     const found: Violation[] = [];
-    for (const [cluster, lists] of groupBy(history.lists, (list) => list.cluster)) {
+    for (const [cluster, lists] of Map.groupBy(history.lists, (list) => list.cluster)) {
         for (const [index, list] of lists.entries()) {
             const before = lists[index - 1];
             const excused = recoveries.some(({ done }) => done <= list.at + 5000);

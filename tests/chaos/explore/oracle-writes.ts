@@ -1,6 +1,6 @@
 /** The invariants for acknowledged writes. */
 import type { Ack, History } from "./history";
-import { type Carried, carriedOut, groupBy, LATE, type Violation } from "./violation";
+import { type Carried, carriedOut, LATE, type Violation } from "./violation";
 
 /**
  * Milliseconds for which a superseded generation may keep acknowledging writes once it reaches the API server. This is
@@ -94,7 +94,7 @@ const isBack = ({ rolledBack }: History, { pod, begin }: Ack) =>
 /** Finds two cluster IDs that acknowledge writes at the same time. */
 export function secondCluster(history: History): Violation[] {
     const recoveries = carriedOut(history);
-    const byCluster = groupBy(history.acks, ({ cluster }) => cluster);
+    const byCluster = Map.groupBy(history.acks, ({ cluster }) => cluster);
     const all = [...byCluster].map(([cluster, acks]) => ({ cluster, acks, first: acks[0]!.end }));
     all.sort((a, b) => a.first - b.first);
     return all.flatMap((later, index) =>
@@ -119,7 +119,7 @@ export function secondCluster(history: History): Violation[] {
 /** Finds two histories under one cluster ID: each revision must belong to exactly one write. */
 export function divergence(history: History): Violation[] {
     const recoveries = carriedOut(history);
-    const byRevision = groupBy(history.acks, ({ cluster, revision }) => `${cluster} ${revision}`);
+    const byRevision = Map.groupBy(history.acks, ({ cluster, revision }) => `${cluster} ${revision}`);
     const twice = [...byRevision.values()].filter((acks) => {
         const [first, ...others] = acks;
         return others.some((other) => !isExplained(history, recoveries, first!, other));

@@ -1,5 +1,5 @@
 /** The totals that the explorer prints at the end of a run. */
-import { groupBy, type Violation } from "./violation";
+import { type Violation } from "./violation";
 
 export interface Row {
     seed: number;
@@ -17,7 +17,7 @@ export interface Row {
 export function summarize(rows: Row[]): string[] {
     const sum = (count: (row: Row) => number) => rows.reduce((total, row) => total + count(row), 0);
     const failed = rows.filter(({ violations }) => violations.length > 0).sort((a, b) => a.seed - b.seed);
-    const causes = groupBy(
+    const causes = Map.groupBy(
         rows.flatMap(({ excused }) => excused ?? []),
         (cause) => cause,
     );

@@ -9,16 +9,6 @@ export interface Violation {
 /** Milliseconds by which a polled observation may lag behind the event. */
 export const LATE = 2_000;
 
-export function groupBy<T>(list: readonly T[], key: (each: T) => string): Map<string, T[]> {
-    const groups = new Map<string, T[]>();
-    for (const each of list) {
-        const group = groups.get(key(each)) ?? [];
-        group.push(each);
-        groups.set(key(each), group);
-    }
-    return groups;
-}
-
 /** A recovery that a disk shows as completed, and when that was first observed. */
 export interface Carried extends Asked {
     done: number;
@@ -27,7 +17,7 @@ export interface Carried extends Asked {
 /** With acceptVolumes, the pods choose the request, so it is known only from the disk that has carried it out. */
 function acceptedRequests({ disks }: History): Asked[] {
     const origins = disks.filter(({ pod, generation }) => generation.startsWith(`${pod} accepted-`));
-    return [...groupBy(origins, ({ generation }) => generation)].map(([request, [first]]) => ({
+    return [...Map.groupBy(origins, ({ generation }) => generation)].map(([request, [first]]) => ({
         request,
         pod: first!.pod,
         at: first!.at,

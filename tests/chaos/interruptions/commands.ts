@@ -38,7 +38,6 @@ export function codeOf(directory: string): Map<string, string> {
 /** The `programs` that appear in command position and are not defined as shell functions. */
 export function programsCalled(code: Iterable<string>, programs: Iterable<string>): string[] {
     const text = [...code].join("\n");
-    const called = (program: string) =>
-        new RegExp(`${POSITION}${program.replaceAll(/\W/g, "\\$&")}(?=[\\s;)]|$)`, "m").test(text);
+    const called = (program: string) => new RegExp(`${POSITION}${RegExp.escape(program)}(?=[\\s;)]|$)`, "m").test(text);
     return [...programs].filter((program) => called(program) && !text.includes(`\n${program}() {`));
 }

@@ -61,7 +61,7 @@ describe("TLS with cert-manager", () => {
             { tlsIssuer: "ClusterIssuer/company", clients: { orders: { admin: true } } },
             { tlsIssuer: "StepClusterIssuer.certmanager.step.sm/company", externalHost: "n.example" },
             { externalHost: "2001:db8::1", name: "x".repeat(52) },
-            ...fc.sample(fine, { numRuns: 40, seed: SEED }),
+            ...(await fc.sample(fine, { numRuns: 40, seed: SEED })),
         ];
         const objects = samples.flatMap(objectsOf);
         assert.equal((await tried(objects)).split("\n").length, objects.length);

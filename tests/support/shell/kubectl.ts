@@ -70,7 +70,7 @@ export class ResidentKubectl {
         return new Promise((resolve, reject) => {
             const socket = net.connect(PORT, HOST, () => socket.write(`${JSON.stringify(request)}\n`));
             const parts: Buffer[] = [];
-            socket.on("data", (part) => parts.push(part));
+            socket.on("data", (part: Buffer) => parts.push(part));
             socket.on("error", reject);
             socket.on("end", () => {
                 try {

@@ -122,6 +122,12 @@ function countedBy(type: string, inputs: { metadata?: object; spec?: unknown }):
     return { metadata: { ...inputs.metadata, generation: digest.readUInt32BE() } };
 }
 
+/** Outside a preview, the SDK's mocks read an unknown secret as one without a value, and wait for ever if they get it back. */
+const withoutEmptySecrets = (inputs: object): object =>
+    Object.fromEntries(
+        Object.entries(inputs).filter(([, value]) => pulumi.runtime.unwrapRpcSecret(value) !== undefined),
+    );
+
 /** The storage check has succeeded; without that, the program does not register the StatefulSet. */
 const CHECKED: Answers = { "kubernetes:batch/v1:Job etcd-storage": { status: { succeeded: 1 } } };
 
@@ -141,7 +147,7 @@ export function mockEngine(answers: Answers = {}, preview = false, stack = "test
             return {
                 id: `${name}-id`,
                 state: {
-                    ...(inputs as object),
+                    ...withoutEmptySecrets(inputs),
                     ...countedBy(type, inputs),
                     ...generated,
                     ...CHECKED[`${type} ${name}`],

@@ -1,7 +1,7 @@
 // A question lists only a part of the archive. It must get the answer that a listing of everything would give.
 import assert from "node:assert/strict";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { groupHistories, type Contents } from "../../../archiver/catalogue/histories";
 import { groupBackups } from "../../../archiver/catalogue/names";
@@ -54,7 +54,7 @@ describe("a partial listing of the archive", () => {
     it("gives the same points, refusals and windows as a whole one", async () => {
         const answers: string[] = [];
         const seeds = Number(process.env.LISTING_SEEDS ?? 10);
-        for (const events of fc.sample(fc.noBias(fc.array(event, { minLength: 40, maxLength: 40 })), {
+        for (const events of await fc.sample(fc.noBias(fc.array(event, { minLength: 40, maxLength: 40 })), {
             seed: 1,
             numRuns: seeds,
         })) {

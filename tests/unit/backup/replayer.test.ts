@@ -1,7 +1,7 @@
 // The replay against an etcd that applies requests in any order, and answers some with a timeout although it applies them.
 import assert from "node:assert/strict";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { decode, messageType } from "../../../etcd-client/messages";
 import { Leases } from "../../../archiver/replay/leases";
@@ -64,9 +64,9 @@ async function replay(etcd: Etcd, changes: string[], send: (requests: object[]) 
 describe("a replay", () => {
     it("applies each revision once and in order, whichever requests overtake others", () =>
         fc.assert(
-            fc.asyncProperty(
+            fc.property(
                 fc.array(fc.tuple(fc.constantFrom(..."abcdef"), fc.boolean()), { maxLength: 40, size: "max" }),
-                fc.infiniteStream(fc.nat(3)),
+                fc.iterator(fc.nat(3), { minLength: Infinity }),
                 async (wishes, delays) => {
                     const present = new Set<string>();
                     const changes = wishes.map(([key, deletes]) =>
@@ -74,7 +74,7 @@ describe("a replay", () => {
                     );
                     const etcd = new Etcd();
                     await replay(etcd, changes, (requests) => {
-                        const order = requests.map((_, index) => [index, index + 2 * delays.next().value] as const);
+                        const order = requests.map((_, index) => [index, index + 2 * delays.next().value!] as const);
                         const responses: unknown[] = [];
                         order
                             .sort((a, b) => a[1] - b[1])

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 
 import type { Command } from "commander";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import type { Member, View } from "../../../cli/cluster/view";
 import { advise } from "../../../cli/features/doctor/accepted-advice";
@@ -121,7 +121,7 @@ describe("a cluster whose StatefulSet is gone", () => {
 });
 
 describe("the advice for any two faults", () => {
-    it("parses, passes its own plan, and never leads back to the doctor", () => {
+    it("parses, passes its own plan, and never leads back to the doctor", async () => {
         const fault = fc.oneof(
             ...[CLUSTER_FAULTS, MEMBER_FAULTS, KINDS].map((all) => fc.constantFrom(...Object.keys(all))),
         );
@@ -147,7 +147,7 @@ describe("the advice for any two faults", () => {
                 }
             },
         );
-        fc.assert(holds, { seed: 1, numRuns: 1500 });
+        await fc.assert(holds, { seed: 1, numRuns: 1500 });
         assert.deepEqual([...seen].sort(), [
             "back",
             "etcdctl",

@@ -1,7 +1,7 @@
 // The plan of `migrate from` for values that real installations of the chart use.
 import assert from "node:assert/strict";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import type { Cluster } from "../../../cli/cluster/cluster";
 import type { OwnSettings } from "../../../cli/features/migrate/chart/own-settings";
@@ -256,7 +256,7 @@ describe("whatever migrate from derives", () => {
         return Object.fromEntries(texts);
     }
 
-    it("passes validation, or is refused by the plan with the validation's message", () => {
+    it("passes validation, or is refused by the plan with the validation's message", async () => {
         const counts = { accepted: 0, invalid: 0 };
         const property = fc.property(sources, ownSettings, (source, own) => {
             let changes;
@@ -273,7 +273,7 @@ describe("whatever migrate from derives", () => {
             assert.deepEqual(problemsOf(argsOfConfig(configAfter(own, changes))).map(formatProblem), []);
             counts.accepted++;
         });
-        fc.assert(property, { seed: SEED, numRuns: RUNS });
+        await fc.assert(property, { seed: SEED, numRuns: RUNS });
         console.log(`      ${counts.accepted} accepted, ${counts.invalid} refused`);
         assert.ok(counts.accepted > RUNS / 3 && counts.invalid > 0, JSON.stringify(counts));
     });

@@ -1,7 +1,7 @@
 // The plans of the commands that change something. They are pure, so any view can be tried.
 import assert from "node:assert/strict";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import type { View } from "../../../cli/cluster/view";
 import { diagnose } from "../../../cli/diagnosis/diagnose";
@@ -43,7 +43,7 @@ describe("any plan", () => {
         replace: fc.uniqueArray(ordinal, { maxLength: 3 }),
     });
 
-    it("stops a member or deletes a volume only if a quorum is known to remain, or if it names the risk", () => {
+    it("stops a member or deletes a volume only if a quorum is known to remain, or if it names the risk", async () => {
         const seen = new Set<string>();
         const holds = fc.property(situations, ({ isBroken, votersWithoutPod, hasList, target, replace, ...given }) => {
             const kinds = given.kinds.map((kind): Kind =>
@@ -107,7 +107,7 @@ describe("any plan", () => {
                 }
             }
         });
-        fc.assert(holds, { seed: 1, numRuns: 5000 });
+        await fc.assert(holds, { seed: 1, numRuns: 5000 });
         assert.equal(seen.size, 9, `some kind of step was never planned: ${[...seen].join()}`);
     });
 

@@ -48,7 +48,7 @@ describe("the groups of usage", () => {
         assert.deepEqual(namesOf([...numbered("session:", 500), ...numbered("job_", 2)]), ["job_", "session:"]);
     });
 
-    it("have every key once, and exactly the keys that a deletion of their prefix would remove", () => {
+    it("have every key once, and exactly the keys that a deletion of their prefix would remove", async () => {
         const key = fc.string({ unit: fc.constantFrom(..."/:ab\0\xff"), minLength: 1, maxLength: 6 });
         const holds = fc.property(fc.array(key, { maxLength: 400, size: "max" }), (keys) => {
             const groups = groupsOf(keys);
@@ -61,7 +61,7 @@ describe("the groups of usage", () => {
                 assert.deepEqual(own, own.length === 1 ? [name] : all.filter((each) => each.startsWith(name)));
             }
         });
-        fc.assert(holds);
+        await fc.assert(holds);
     });
 });
 

@@ -66,7 +66,7 @@ function build(args: EtcdClusterArgs): unknown[] {
 }
 
 describe("arbitrary arguments", () => {
-    it("produce either manifests or one error that lists every problem", function () {
+    it("produce either manifests or one error that lists every problem", async function () {
         this.timeout(120_000);
         const seen = new Set<string>();
         let accepted = 0;
@@ -77,7 +77,7 @@ describe("arbitrary arguments", () => {
                 assert.ok(build(args).every((object) => object !== undefined));
             }
         });
-        fc.assert(property, { seed: SEED, numRuns: RUNS });
+        await fc.assert(property, { seed: SEED, numRuns: RUNS });
         console.log(`      ${accepted} accepted, ${RUNS - accepted} refused`);
         // The test means little unless the generator produces both valid and invalid arguments.
         assert.ok(accepted >= 0.25 * RUNS && accepted <= 0.9 * RUNS, `${accepted} of ${RUNS} were accepted`);

@@ -76,10 +76,10 @@ describe("a change of tlsCaGenerations", () => {
         assert.equal(failed([1, 2], undefined).length, 1);
     });
 
-    it("never leaves two members that distrust each other, whichever updates fail", () => {
+    it("never leaves two members that distrust each other, whichever updates fail", async () => {
         const list = fc.uniqueArray(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 3 });
         const ups = fc.array(fc.record({ desired: list, succeeds: fc.boolean() }), { maxLength: 12 });
-        fc.assert(
+        await fc.assert(
             fc.property(ups, (updates) => {
                 let before = [1];
                 let hasSucceeded = true;

@@ -142,7 +142,7 @@ describe("normalizing", () => {
         assert.deepEqual(normalized(at("pod", pod)), { pod });
     });
 
-    it("is the identity on valid values", () => {
+    it("is the identity on valid values", async () => {
         for (const [key, { good, together = [] }] of Object.entries(CASES)) {
             [...good, ...together].forEach((value) => assert.deepEqual(normalized({ [key]: value }), { [key]: value }));
         }
@@ -151,20 +151,20 @@ describe("normalizing", () => {
             fc.pre(problemsOf(args).length === 0);
             assert.equal(JSON.stringify(normalized(args)), JSON.stringify(args));
         });
-        fc.assert(property, { seed: SEED, numRuns: 500 });
+        await fc.assert(property, { seed: SEED, numRuns: 500 });
     });
 
-    it("is idempotent, does not modify its input, and never throws", () => {
+    it("is idempotent, does not modify its input, and never throws", async () => {
         const anything = fc.dictionary(fc.constantFrom(...KEYS, "constructor"), fc.jsonValue());
         const typed = fc.constantFrom(...SPELLINGS.map(([path, , value]) => at(path, value)));
         const property = fc.property(fc.oneof(arbitraryArgs, anything, typed), (args) => {
             const before = JSON.stringify(args);
-            const once = normalized(args);
+            const once = normalized(args as EtcdClusterArgs);
             assert.deepEqual(normalized(once), once);
             assert.equal(JSON.stringify(args), before);
             problemsOf(once);
         });
-        fc.assert(property, { seed: SEED, numRuns: 1000 });
+        await fc.assert(property, { seed: SEED, numRuns: 1000 });
         const circle: Record<string, unknown> = {};
         circle.affinity = circle;
         assert.equal(messagesOf({ pod: circle }), "pod: a partial PodSpec");

@@ -118,7 +118,7 @@ describe("Outputs as arguments", function () {
             const valid = plausibleArgs.filter((args) => problemsOf(args).length === 0 && !isAssumed(args));
             const same: Wrap = (value) => value;
             const wraps = fc.constantFrom<Wrap>(same, same, later, (value) => pulumi.output(later(value)));
-            const property = fc.asyncProperty(valid, fc.infiniteStream(wraps), async (args, choices) => {
+            const property = fc.property(valid, fc.iterator(wraps, { minLength: Infinity }), async (args, choices) => {
                 const wrap: Wrap = (value, path) => (choices.next().value as Wrap)(value, path);
                 const actual = comparable(await render(() => wrapped(args, wrap)));
                 assert.deepEqual(actual, comparable(await render(() => args)));

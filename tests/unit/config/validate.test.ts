@@ -299,9 +299,9 @@ describe("validation", () => {
         );
     });
 
-    it("never throws on arbitrary JSON values", () => {
+    it("never throws on arbitrary JSON values", async () => {
         const anything = fc.dictionary(fc.constantFrom(...Object.keys(CASES)), fc.jsonValue());
-        fc.assert(
+        await fc.assert(
             fc.property(anything, (some) => Array.isArray(problemsOf(some as EtcdClusterArgs))),
             { seed: 1, numRuns: 500 },
         );

@@ -10,7 +10,7 @@ const WORKLOADS: Workload[] = ["member", "job"];
 
 /** How a platform differs from Linux. */
 interface Platform {
-    paths?: path.PlatformPath;
+    paths?: typeof path.win32;
     listing?: (files: string[]) => string[];
     content?: (text: string) => string;
 }

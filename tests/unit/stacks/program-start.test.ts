@@ -1,5 +1,5 @@
 // `pulumi up` compiles the program without a type check, using the tsconfig that Pulumi.yaml names. All other compiler options
-// must match tsconfig.json.
+// but the target must match tsconfig.json.
 import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
@@ -47,7 +47,7 @@ describe("program startup", () => {
     it("leaves the type check to `npm run typecheck`, which covers every file", () => {
         assert.throws(() => compile(CHECKED, wrong), /'string' is not assignable to type 'number'/);
         const { scripts } = JSON.parse(read("package.json")) as { scripts: Record<string, string> };
-        assert.equal(scripts.typecheck, "tsc --noEmit");
+        assert.equal(scripts.typecheck, "tsc && tsc --project archiver");
         const seen = resolved(CHECKED).fileNames.map((file) => path.relative(CHECKOUT, file));
         const sources = ["components", "stacks"].flatMap((directory) =>
             fs
@@ -64,8 +64,11 @@ describe("program startup", () => {
     it("inherits all other compiler options from tsconfig.json", () => {
         const { noCheck, ...unchecked } = resolved(UNCHECKED).options;
         assert.equal(noCheck, true);
-        assert.deepEqual(unchecked, resolved(CHECKED).options);
-        // Pulumi uses its own default target unless this file sets one.
-        assert.equal(options(UNCHECKED).target, options(CHECKED).target);
+        assert.deepEqual(unchecked, { ...resolved(CHECKED).options, target: unchecked.target });
+    });
+
+    // Pulumi has an older default target, and ts-node asks swc for ES3 if it does not know the target.
+    it("keeps class fields as they are", () => {
+        assert.match(compile(UNCHECKED, "export class Counter { count = 0; }"), /class Counter \{\s+count = 0;/);
     });
 });

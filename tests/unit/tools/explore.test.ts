@@ -19,20 +19,22 @@ const textOf = (scratch: string, name: string) => fs.readFileSync(path.join(scra
 const seeds = fc.integer({ min: 0, max: 2 ** 31 });
 
 describe("the sequence generator", () => {
-    it("gives the same sequence for the same seed, and different ones for different seeds", () => {
-        fc.assert(fc.property(seeds, (seed) => assert.deepEqual(generate(seed, ACTIONS), generate(seed, ACTIONS))));
+    it("gives the same sequence for the same seed, and different ones for different seeds", async () => {
+        await fc.assert(
+            fc.property(seeds, (seed) => assert.deepEqual(generate(seed, ACTIONS), generate(seed, ACTIONS))),
+        );
         const first = Array.from({ length: 50 }, (_, seed) => print(generate(seed, ACTIONS)));
         assert.equal(new Set(first).size, 50);
     });
 
-    it("generates at least twelve actions, all from the action table", () => {
+    it("generates at least twelve actions, all from the action table", async () => {
         const names = new Set(ACTIONS.map(({ name }) => name));
         const check = (seed: number) => {
             const { steps } = generate(seed, ACTIONS);
             assert.ok(steps.length >= 12);
             assert.ok(steps.every(({ action }) => names.has(action)));
         };
-        fc.assert(fc.property(seeds, check));
+        await fc.assert(fc.property(seeds, check));
     });
 
     it("uses every action sooner or later", () => {
@@ -44,12 +46,12 @@ describe("the sequence generator", () => {
         );
     });
 
-    it("generates sequences that survive printing and parsing", () => {
+    it("generates sequences that survive printing and parsing", async () => {
         const same = (seed: number) => {
             const sequence = generate(seed, ACTIONS);
             assert.deepEqual(parse(`${print(sequence)}\n\n# another\n${print(sequence)}`), [sequence, sequence]);
         };
-        fc.assert(fc.property(seeds, same));
+        await fc.assert(fc.property(seeds, same));
         assert.throws(() => parse("scale {} 0"), /size N/);
         assert.throws(() => parse("size 3\nscale 5"), /invalid step/);
     });
@@ -67,7 +69,7 @@ describe("shrinking a failing sequence", () => {
             new RegExp([...parts].join(".*")).test(letters(each));
         const alphabet = fc.stringMatching(/^[a-e]{1,16}$/);
         await fc.assert(
-            fc.asyncProperty(alphabet, fc.stringMatching(/^[a-e]{1,4}$/), async (text, parts) => {
+            fc.property(alphabet, fc.stringMatching(/^[a-e]{1,4}$/), async (text, parts) => {
                 const fails = needs(parts);
                 fc.pre(await fails(sequence(text)));
                 assert.equal(letters(await shrink(sequence(text), fails)), parts);

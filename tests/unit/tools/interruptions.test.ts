@@ -6,7 +6,7 @@ import { summarize, type Row } from "../../chaos/interruptions/report";
 import { sampleOf } from "../../chaos/interruptions/sample";
 
 describe("a sample of the points", () => {
-    it("is the same for the same list, a part of it, and never empty", () => {
+    it("is the same for the same list, a part of it, and never empty", async () => {
         const lists = fc.uniqueArray(
             fc.oneof(
                 fc.string(),
@@ -16,7 +16,7 @@ describe("a sample of the points", () => {
                 minLength: 1,
             },
         );
-        fc.assert(
+        await fc.assert(
             fc.property(lists, (list) => {
                 const sample = sampleOf(list);
                 assert.deepEqual(sampleOf(list), sample);

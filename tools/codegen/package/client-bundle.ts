@@ -18,8 +18,7 @@ export function bundleClientLibrary(output: string): void {
         outfile: path.join(directory, "client-bundle.js"),
         bundle: true,
         platform: "node",
-        target: "node20",
-        // The names stay, because node-fetch recognizes a class by its name.
+        target: "node26",
         minifyWhitespace: true,
         lineLimit: 200,
         metafile: true,

@@ -62,10 +62,8 @@ export async function tryMutant(mutant: Mutant, units: FileUnit[], runner: Pick<
 function questionOf(batch: FileUnit[]): Question {
     return {
         files: [...new Set(batch.map(({ file }) => file))],
-        grep: batch.map(({ title, suite }) => `^${escape(title)}${suite ? " " : "$"}`).join("|"),
+        grep: batch.map(({ title, suite }) => `^${RegExp.escape(title)}${suite ? " " : "$"}`).join("|"),
         // If the mutant causes an endless loop, it times out after several times the usual duration.
         seconds: Math.ceil(2 + (3 * Math.max(...batch.map(({ milliseconds }) => milliseconds))) / 1000),
     };
 }
-
-const escape = (text: string) => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
