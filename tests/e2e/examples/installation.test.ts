@@ -108,8 +108,8 @@ describe("the npm package", function () {
         const bundle = `require("./${PACKAGE}/dist/components/etcd-cluster/resources/backup/archiver-bundle").bundle()["archiver/main.js"]`;
         const program = path.join(process.env.TEST_USER_PROJECTS!, "archiver.js");
         fs.writeFileSync(program, await must([process.execPath, "--print", bundle], { cwd: projectOf("tarball") }));
-        const { stderr } = await collect([process.execPath, program, "windows"], { env: {} });
-        assert.match(stderr, /^error: /);
+        const { stderr } = await collect([process.execPath, program, "resolve", "nonsense"], { env: {} });
+        assert.match(stderr, /^error: nonsense is neither/);
     });
 
     it("has type declarations that need no other package", async () => {

@@ -22,7 +22,9 @@ export function compile(output: string): void {
     // tsc reports errors on standard output, which callers read for the tarball's name.
     execFileSync(process.execPath, tsc, { stdio: ["ignore", 2, 2] });
     bundleClientLibrary(output);
-    fs.cpSync(path.join(CHECKOUT, SCRIPTS), path.join(output, SCRIPTS), { recursive: true });
+    // The scripts' README links to source files that the package lacks.
+    const filter = (file: string): boolean => !file.endsWith(".md");
+    fs.cpSync(path.join(CHECKOUT, SCRIPTS), path.join(output, SCRIPTS), { recursive: true, filter });
     for (const file of POLICY_MANIFESTS) {
         const text = fs.readFileSync(path.join(CHECKOUT, file), "utf8");
         fs.writeFileSync(path.join(output, file), text.replace("index.ts", "index.js"));
