@@ -43,6 +43,9 @@ export const PREVIOUS_CA = "the previous copy of the CA";
 export const EXPIRIES = "expiries";
 export const INHERITED_LIFETIME = "inherited-lifetime";
 
+/** A Job's name is also a label of its pods. The longest cluster name leaves room for enough of each suffix to tell them apart. */
+const cutToJobName = (name: string): string => name.slice(0, 63);
+
 /** The names of the Kubernetes objects of the cluster called `name`. */
 export const namesOf = (name: string) => ({
     statefulSet: name,
@@ -86,11 +89,11 @@ export const namesOf = (name: string) => ({
     /** The restore Job, its ServiceAccount and its Role. */
     restore: `${name}-restore`,
     /** The suspended Jobs and the Role that `etcd-cluster restore` copies or binds. */
-    restoreTemplate: `${name}-restore-template`,
-    replayTemplate: `${name}-replay-template`,
+    restoreTemplate: cutToJobName(`${name}-restore-template`),
+    replayTemplate: cutToJobName(`${name}-replay-template`),
     safetyTemplate: `${name}-safety-template`,
     /** The objects that `etcd-cluster restore` creates from its templates. */
-    restoreNow: `${name}-restore-now`,
+    restoreNow: cutToJobName(`${name}-restore-now`),
     safetyNow: `${name}-safety-now`,
     dashboard: `${name}-dashboard`,
     /** The defragmentation CronJob, its ServiceAccount and its Role. */

@@ -125,7 +125,8 @@ describe("the program's manifests", () => {
             "serviceaccount",
             "statefulset.apps",
         ]);
-        assert.equal(names.filter((name) => name.startsWith("pod/")).length, 2);
+        // The pods of a member, the rollout and the restore template.
+        assert.equal(names.filter((name) => name.startsWith("pod/")).length, 3);
     });
 
     it("are accepted with backups to a bucket or a volume, including the backup pods", async () => {
@@ -158,8 +159,8 @@ describe("the program's manifests", () => {
         await assert.rejects(dryRun({ namespace, backup, helperResources: limits }), refused);
         const names = await dryRun({ namespace, backup, resources: limits, helperResources: limits });
         const pods = names.filter((name) => name.startsWith("pod/"));
-        // The pods of a member, the rollout, the backup metrics, a scheduled backup, five other backup Jobs and two templates.
-        assert.equal(pods.length, 11, names.join());
+        // The pods of a member, the rollout, the backup metrics, a scheduled backup, six other backup Jobs and three templates.
+        assert.equal(pods.length, 13, names.join());
     });
 
     it("are accepted by a real API server for arbitrary arguments that pass validation", async () => {

@@ -15,16 +15,20 @@ export const MEMBER_CHECKS: FeatureCheck[] = [
             `The host name <name>-0.<name>.<namespace>.svc.<clusterDomain> has ${length} characters, and the limit is ${MAX_HOST_LENGTH}. Shorten name or namespace.`
         );
     }),
-    conflict(["name", "backup", "defragmentation"], ({ name, backup, defragmentation }) => {
-        const names = namesOf("");
-        const maxLength = MAX_CRON_JOB_NAME - Math.max(names.backup.length, names.defragmentation.length);
-        const hasJobs = backup !== undefined || defragmentation !== "off";
-        return (
-            hasJobs &&
-            name.length > maxLength &&
-            `With backup or defragmentation, the CronJob names limit it to ${maxLength} characters. Shorten it, or disable both.`
-        );
-    }),
+    conflict(
+        ["name", "backup", "defragmentation", "replaceLostMemberAfter"],
+        ({ name, backup, defragmentation, replaceLostMemberAfter }) => {
+            const names = namesOf("");
+            const suffixes = [names.backup, names.defragmentation, names.replacement];
+            const maxLength = MAX_CRON_JOB_NAME - Math.max(...suffixes.map(({ length }) => length));
+            const hasJobs = backup !== undefined || defragmentation !== "off" || replaceLostMemberAfter !== "off";
+            return (
+                hasJobs &&
+                name.length > maxLength &&
+                `With backup, defragmentation or replaceLostMemberAfter, the CronJob names limit it to ${maxLength} characters. Shorten it, or disable those.`
+            );
+        },
+    ),
     conflict(["resources"], ({ resources }) => requestsAboveLimits("resources", resources)),
     // An even `initialClusterSize` does no harm, because the remaining members join at once.
     warning(
