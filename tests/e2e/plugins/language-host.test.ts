@@ -47,7 +47,8 @@ describe("stand-in language host", function () {
         };
         write("Pulumi.yaml", CHECKED);
         write("package.json", '{"name": "host-test", "main": "index.ts"}');
-        write("tsconfig.json", '{"compilerOptions": {"module": "commonjs", "target": "es2022", "skipLibCheck": true}}');
+        const compilerOptions = { module: "commonjs", target: "es2025", types: ["node"], skipLibCheck: true };
+        write("tsconfig.json", JSON.stringify({ compilerOptions }));
         assert.equal((await pulumi("stack", "init", "dev")).code, 0);
     });
     after(() => rmSync(folder, { recursive: true, force: true }));
