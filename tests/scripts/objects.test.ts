@@ -46,10 +46,10 @@ function everyField(schema: Schema, schemas: Record<string, Schema>, side: 0 | 1
     return schema.items ? [of(schema.items)] : MISTYPED[schema.type!]![side];
 }
 
-/** `etcd-cluster restore` creates this ServiceAccount when it copies a template. */
+/** `etcd-cluster restore` creates this ServiceAccount when it copies a template. The longest name loses its last letter. */
 const accountsOfRestores = (objects: KubernetesObject[]) =>
     objects
-        .filter(({ spec }) => spec?.suspend && spec.template?.spec.serviceAccountName.endsWith("-restore-now"))
+        .filter(({ spec }) => spec?.suspend && /-restore-now?$/.test(spec.template?.spec.serviceAccountName))
         .map(({ metadata: { namespace }, spec }) => ({
             apiVersion: "v1",
             kind: "ServiceAccount",
