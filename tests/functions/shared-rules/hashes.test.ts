@@ -62,6 +62,7 @@ function decideInBackup(members: Member[]): string {
     const response = (hash?: number) => JSON.stringify([{ HashKV: { header: { revision: 60 }, hash } }]);
     const [outcome = ""] = new Shell(["job/json", "job/query", "backup/lib/compare"]).run(
         `RESTORED_URL=restored REVISION=${REVISION}
+        facts_get() { echo 1000; }
         query_etcd() {
             case $2 in
                 ${answers.map(({ url, hash }) => `${url}) echo '${response(hash)}' ;;`).join("\n")}
