@@ -4,6 +4,7 @@ import { execFileSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
+import { librariesOf } from "../../../tools/support/libraries";
 import { KUBECTL_NEEDS } from "../../../tools/toolchain/releases";
 import { ApiServer } from "./api";
 import { DnsServer } from "./dns";
@@ -140,8 +141,8 @@ export function imageWithProgram(program: string): string {
     if (nodeImage === undefined) {
         nodeImage = copyOfImage();
         fs.copyFileSync(process.execPath, path.join(nodeImage, "usr/local/bin/node"));
-        for (const library of execFileSync("ldd", [process.execPath], { encoding: "utf8" }).match(/\/\S+/g) ?? []) {
-            fs.cpSync(library, path.join(nodeImage, library), { dereference: true, force: false });
+        for (const [file, source] of librariesOf(process.execPath)) {
+            fs.cpSync(source, path.join(nodeImage, file), { dereference: true, force: false });
         }
         fs.mkdirSync(path.join(nodeImage, "scripts/archiver"));
         fs.writeFileSync(path.join(nodeImage, "scripts/archiver/main.js"), program);

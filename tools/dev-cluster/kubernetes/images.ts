@@ -3,7 +3,6 @@
  * contacted. Each image contains the files of its official counterpart that the project uses. The etcd and kubectl
  * images have no shell.
  */
-import { execFileSync } from "child_process";
 import * as crypto from "crypto";
 import * as fs from "fs";
 import * as path from "path";
@@ -17,6 +16,7 @@ import {
 } from "../../../components/etcd-cluster/settings/formats/default-images";
 import { ADOPTED_ETCD, CHART_ETCDS, ETCD, OTHER_ETCDS, VERSITYGW } from "../../toolchain/pins";
 import { KUBECTL_NEEDS } from "../../toolchain/releases";
+import { librariesOf } from "../../support/libraries";
 import { must } from "../../support/run";
 import type { Context } from "./daemons";
 
@@ -137,12 +137,11 @@ export async function importImages({ home, tools, sandbox }: Context, runtimes: 
 
 /** Writes an archive in the format of `docker save`: one layer, its configuration and a manifest. */
 async function writeArchive(image: Image, tools: Record<string, string>, file: string): Promise<void> {
-    const libraries = image.isDynamic ? Object.values(image.files).flatMap((tool) => librariesOf(tools[tool]!)) : [];
-    const layer = await toBuffer((tar) => addFiles(tar, image, tools, [...libraries, ...KUBECTL_NEEDS]));
+    const layer = await toBuffer((tar) => addFiles(tar, image, tools));
     const config = JSON.stringify({
         architecture: process.arch === "x64" ? "amd64" : process.arch,
         os: "linux",
-        config: { Env: environmentFor(libraries), ...(image.command && { Entrypoint: image.command }) },
+        config: { Env: [PATH], ...(image.command && { Entrypoint: image.command }) },
         rootfs: { type: "layers", diff_ids: [`sha256:${sha256(layer)}`] },
     });
     const name = `${sha256(config)}.json`;
@@ -156,15 +155,11 @@ async function writeArchive(image: Image, tools: Record<string, string>, file: s
     fs.writeFileSync(file, archive);
 }
 
-/** The image lacks the loader's cache, through which this machine finds libraries outside the standard directories. */
-function environmentFor(libraries: string[]): string[] {
-    const directories = [...new Set(libraries.map((library) => path.dirname(library)))];
-    return directories.length > 0 ? [PATH, `LD_LIBRARY_PATH=${directories.join(":")}`] : [PATH];
-}
-
-function addFiles(tar: Pack, { files, links = {} }: Image, tools: Record<string, string>, libraries: string[]): void {
+function addFiles(tar: Pack, { files, links = {}, isDynamic }: Image, tools: Record<string, string>): void {
     const programs = Object.entries(files).map(([file, tool]) => [file, tools[tool]!] as const);
-    const sources = new Map([...programs, ...libraries.map((library) => [library.slice(1), library] as const)]);
+    const own = isDynamic ? programs.flatMap(([, source]) => [...librariesOf(source)]) : [];
+    const libraries = [...own, ...KUBECTL_NEEDS.map((file) => [file, file] as const)];
+    const sources = new Map([...programs, ...libraries.map(([file, source]) => [file.slice(1), source] as const)]);
     const paths = [...sources.keys(), ...Object.keys(links), "tmp/x", "etc/x"];
     const directories = new Set(paths.flatMap((file) => parents(file)));
     [...directories].sort().forEach((directory) => {
@@ -175,9 +170,6 @@ function addFiles(tar: Pack, { files, links = {} }: Image, tools: Record<string,
     }
     Object.entries(links).forEach(([name, linkname]) => tar.entry({ name, type: "symlink", linkname }));
 }
-
-const librariesOf = (program: string): string[] =>
-    (execFileSync("ldd", [program], { encoding: "utf8" }).match(/(?<=\s)\/\S+(?= \(0x)/g) ?? []).map(path.normalize);
 
 /** "usr/local/bin/etcd": usr, usr/local, usr/local/bin. */
 function parents(file: string): string[] {
