@@ -5,12 +5,12 @@ import { Shell } from "../support/shell/functions";
 
 const active = (value: number, id = "a0") => `etcd_network_active_peers{Local="b",Remote="${id}"} ${value}`;
 
-/** The second at which ordinal 0 counts as reachable. `metrics`: shell code that prints the metrics of set-2 at $NOW. */
-function reachableAt(metrics: string, shell = new Shell(["member/start"])): number {
+/** The second at which ordinal 0 counts as reachable. `metrics`: shell code that prints the metrics of `peers` at $NOW. */
+function reachableAt(metrics: string, shell = new Shell(["member/start"]), peers = "*set-2.*"): number {
     const { out } = shell.run(`
         second=0 REACHABLE=no
         clock_read() { NOW=$second; }
-        etcd_http_get() { clock_read; case $1 in *set-2.*) ${metrics} ;; *) echo '${active(1)}' ;; esac; }
+        etcd_http_get() { clock_read; case $1 in ${peers}) ${metrics} ;; *) echo '${active(1)}' ;; esac; }
         until address_is_reachable; do second=$((second + 1)); done
         etcd_http_get() { echo '${active(0)}'; }
         address_is_reachable && echo "$second"`);
@@ -30,6 +30,17 @@ describe("a member counts as reachable", () => {
     it("without confirmation from a peer that is down", () => {
         assert.equal(reachableAt("return 1"), 3);
     });
+
+    it("without confirmation if no peer has ever answered", () => {
+        assert.equal(reachableAt("return 1", undefined, "*"), 3);
+    });
+
+    for (const first of [0, 1]) {
+        it(`not while all peers are too busy to answer, after they first answered ${first}`, () => {
+            const busy = `if [ $NOW -lt 2 ]; then echo '${active(first)}'; elif [ $NOW -ge 20 ]; then echo '${active(1)}'; fi`;
+            assert.equal(reachableAt(busy, undefined, "*"), 23);
+        });
+    }
 
     it("10 s after a restart to reconnect, even if a peer never connects", () => {
         const shell = new Shell(["member/start"]).has("state/reconnecting");

@@ -1,16 +1,16 @@
 #!/bin/sh
 # Keeps this member's peer URL up to date, and checks that its peers can reach it by name.
 #
-# Sets: CHECKING_SINCE REACHABLE REACHED_SINCE VOTER
+# Sets: CHECKING_SINCE PEER_ANSWERED REACHABLE REACHED_SINCE VOTER
 
-REACHABLE=no CHECKING_SINCE='' REACHED_SINCE=''
+REACHABLE=no PEER_ANSWERED=no CHECKING_SINCE='' REACHED_SINCE=''
 
 # address_is_reachable: whether every responding peer has connected to this member by name; success is remembered. DNS caches keep
 # a pod's previous address for up to 30 s. Until then the member works over connections that it opened itself, but two such
 # members cannot talk to each other, so it must not be Ready.
 address_is_reachable() {
     if [ "$REACHABLE" = yes ]; then return 0; fi
-    if [ -n "$(pod_other_ordinals "${STS_REPLICAS:-5}" | text_filter_parallel address_peer_cannot_reach_us)" ]; then
+    if ! address_peers_confirm; then
         REACHED_SINCE=''
         log_reason starting "NOT READY: waiting until the other members can reach $POD_NAME by name. With a DNS cache this takes up to 30 s."
     else
@@ -37,12 +37,34 @@ address_reconnect() {
     exit 0
 }
 
-# address_peer_cannot_reach_us ORDINAL: whether that member responds but does not list this one as an active peer. etcd marks a
-# peer inactive whenever dialing it fails, even if an inbound connection from it exists.
-address_peer_cannot_reach_us() {
+# address_peers_confirm: whether every responding peer lists this member as active. If none responds although one did before, they
+# may only be busy, which confirms nothing.
+address_peers_confirm() {
+    local answers
+    answers=$(address_ask_peers)
+    if [ -z "$answers" ]; then
+        [ "$PEER_ANSWERED" = no ]
+        return
+    fi
+    PEER_ANSWERED=yes
+    ! text_contains inactive "$answers"
+}
+
+# address_ask_peers: prints the answers of all other members, which are asked in parallel.
+address_ask_peers() {
+    local i
+    for i in $(pod_other_ordinals "${STS_REPLICAS:-5}"); do
+        address_ask_peer "$i" &
+    done
+    wait
+}
+
+# address_ask_peer ORDINAL: prints whether that member lists this one as active or inactive, or nothing if it does not respond. etcd
+# marks a peer inactive whenever dialing it fails, even if an inbound connection from it exists.
+address_ask_peer() {
     etcd_http_get "$(pod_metrics_url "$1")/metrics" | awk -v us="Remote=\"$SERVER_ID\"} 1" '
         /^etcd_network_active_peers[{]/ && index($0, us) { active = 1 }
-        END { exit NR == 0 || active }'
+        END { if (NR > 0) print (active ? "active" : "inactive") }'
 }
 
 # address_update_peer_url: once per start, updates this member's peer URL if it changed (cluster domain, adoption, TLS). Voters
