@@ -49,6 +49,31 @@ describe("a member counts as reachable", () => {
     });
 });
 
+describe("a peer whose count is one too high since a snapshot", () => {
+    const metrics = (count: number, started = 100) =>
+        `echo '${active(count)}'; echo process_start_time_seconds ${started}`;
+    const afterCounting = (...answers: string[]): Shell => {
+        const shell = new Shell(["member/start"]);
+        answers.forEach((answer) =>
+            shell.run(`etcd_http_get() { case $1 in *set-2.*) ${answer} ;; esac; }; address_record_counts`),
+        );
+        return shell;
+    };
+    const from20 = `if [ $NOW -lt 20 ]; then ${metrics(1)}; else ${metrics(2)}; fi`;
+
+    it("confirms the member only once that count has risen", () => {
+        assert.equal(reachableAt(from20, afterCounting(metrics(1))), 23);
+    });
+
+    it("is compared with its last known count if it did not answer before this start", () => {
+        assert.equal(reachableAt(from20, afterCounting(metrics(1), "return 1")), 23);
+    });
+
+    it("counts from zero again after its own restart", () => {
+        assert.equal(reachableAt(metrics(1, 200), afterCounting(metrics(1))), 3);
+    });
+});
+
 describe("a member that a peer counts as disconnected", () => {
     const loop = (code: string) => {
         const shell = new Shell(["member/start"]);

@@ -45,6 +45,7 @@ function filesIn(directory: string, code: string): string[] {
                 .replace(/^backup-.*/, "backup-NONCE.db")
                 .replace(/^last-.*/, "last-NAME")
                 .replace(/^unready-.*/, "unready-UID")
+                .replace(/^peer-counts-.*/, "peer-counts-ORDINAL")
                 .replace(/^released-.*/, "released-ORDINAL")
                 .replace(/^template-.*/, "template-REVISION")
                 .replace(/^emitted-.*/, "emitted-REASON"),

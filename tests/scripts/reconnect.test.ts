@@ -20,10 +20,12 @@ async function deadAddress() {
     return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, posts };
 }
 
-async function seesAsActive(pod: FakePod, id: string): Promise<boolean> {
+async function countOf(pod: FakePod, id: string): Promise<number> {
     const metrics = await (await fetch(`${pod.metricsUrl}/metrics`)).text();
-    return new RegExp(`^etcd_network_active_peers\\{.*Remote="${id}"\\} 1$`, "m").test(metrics);
+    return Number(new RegExp(`^etcd_network_active_peers\\{.*Remote="${id}"\\} (\\d+)$`, "m").exec(metrics)?.[1]);
 }
+
+const seesAsActive = async (pod: FakePod, id: string): Promise<boolean> => (await countOf(pod, id)) === 1;
 
 describe("a member whose old address fails after its new one has answered", () => {
     it("reconnects before it is Ready, so that the leader still adds members", () =>
@@ -55,5 +57,32 @@ describe("a member whose old address fails after its new one has answered", () =
             assert.deepEqual(await cluster.settledAt(3), members);
             const add = ["member", "add", "next", "--learner", "--peer-urls=http://next.example:2380"];
             await cluster.waitFor("the leader to add a member", () => cluster.etcdctl(leader, add), 30);
+        }));
+});
+
+describe("a member whose peer has received a snapshot", () => {
+    const env = { ETCD_SNAPSHOT_COUNT: "10", ETCD_SNAPSHOT_CATCHUP_ENTRIES: "10" };
+
+    it("is Ready after a restart without restarting etcd again", () =>
+        Cluster.with({ replicas: 3, tls: false, env }, async (cluster) => {
+            await cluster.createPods();
+            await cluster.allReady();
+            const members = await cluster.settledAt(3);
+            const leader = await cluster.leader();
+            const [peer, pod] = cluster.pods.filter((each) => each !== leader) as [FakePod, FakePod];
+            const { id } = members.find(({ name }) => name === pod.name)!;
+
+            await peer.vanish();
+            for (let count = 0; count < 50; count++) {
+                await cluster.etcdctl(leader, ["put", "key", String(count)]);
+            }
+            await peer.create();
+            await cluster.allReady();
+            assert.equal(await countOf(peer, id), 2, "etcd counts each peer again after a snapshot");
+
+            await pod.vanish();
+            await pod.create();
+            await cluster.allReady();
+            assert.doesNotMatch(pod.said, /restarting etcd once to reconnect|continuing anyway/);
         }));
 });

@@ -147,6 +147,7 @@ decide() {
                 adoption_await_compatible_version
             fi
             if ! data_is_obsolete; then
+                address_record_counts
                 plan_write restart "$SET_NAME-$ORDINAL=$(pod_peer_url "$ORDINAL")"
                 return
             fi

@@ -41,7 +41,7 @@ address_reconnect() {
 # may only be busy, which confirms nothing.
 address_peers_confirm() {
     local answers
-    answers=$(address_ask_peers)
+    answers=$(address_for_peers address_ask_peer)
     if [ -z "$answers" ]; then
         [ "$PEER_ANSWERED" = no ]
         return
@@ -50,11 +50,11 @@ address_peers_confirm() {
     ! text_contains inactive "$answers"
 }
 
-# address_ask_peers: prints the answers of all other members, which are asked in parallel.
-address_ask_peers() {
+# address_for_peers FUNCTION: calls FUNCTION with each other ordinal, in parallel.
+address_for_peers() {
     local i
     for i in $(pod_other_ordinals "${STS_REPLICAS:-5}"); do
-        address_ask_peer "$i" &
+        "$1" "$i" &
     done
     wait
 }
@@ -62,9 +62,34 @@ address_ask_peers() {
 # address_ask_peer ORDINAL: prints whether that member lists this one as active or inactive, or nothing if it does not respond. etcd
 # marks a peer inactive whenever dialing it fails, even if an inbound connection from it exists.
 address_ask_peer() {
-    etcd_http_get "$(pod_metrics_url "$1")/metrics" | awk -v us="Remote=\"$SERVER_ID\"} 1" '
-        /^etcd_network_active_peers[{]/ && index($0, us) { active = 1 }
-        END { if (NR > 0) print (active ? "active" : "inactive") }'
+    local now before
+    now=$(etcd_http_get "$(pod_metrics_url "$1")/metrics" | address_extract_count)
+    if [ -z "$now" ]; then return 0; fi
+    before=$(file_read "$STATE_DIR/peer-counts-$1" | address_extract_count)
+    if [ -z "$before" ] || [ "${before%:*}" != "${now%:*}" ]; then before=:0; fi
+    if [ "${now#*:}" -gt "${before#*:}" ]; then echo active; else echo inactive; fi
+}
+
+# address_extract_count: reads a member's metrics, and prints START:COUNT: when its etcd started, and how often it counts this member.
+address_extract_count() {
+    awk -v us="Remote=\"$SERVER_ID\"}" '
+        $1 == "process_start_time_seconds" { start = $2 }
+        /^etcd_network_active_peers[{]/ && index($1, us) { count = $2 }
+        END { if (NR > 0) print start ":" (count + 0) }'
+}
+
+# address_record_counts: before etcd starts, records how often each peer counts it. That is not always 0: a member that applies a
+# snapshot counts its active peers again, and never subtracts the first count.
+address_record_counts() {
+    address_for_peers address_record_count
+}
+
+# address_record_count ORDINAL: an earlier record stays if that member does not answer.
+address_record_count() {
+    local counts
+    counts=$(etcd_http_get "$(pod_metrics_url "$1")/metrics" |
+        grep -E '^(process_start_time_seconds |etcd_network_active_peers[{])') || return 0
+    file_write "$STATE_DIR/peer-counts-$1" "$counts"
 }
 
 # address_update_peer_url: once per start, updates this member's peer URL if it changed (cluster domain, adoption, TLS). Voters
