@@ -55,7 +55,11 @@ function run(world: World, polls = 4, between = ":") {
         pods_read() { :; }
         etcd_serves() { :; }
         etcd_read_members() { :; }
-        etcd_http_get() { printf 'etcd_network_active_peers{Local="x",Remote="%s"} %s\\n' a0 1 a2 "\${ACTIVE:-0}"; }
+        listened=0
+        sleep() { listened=$((listened + 1)); }
+        etcd_http_get() {
+            printf 'etcd_network_peer_received_bytes_total{From="%s"} %s\\n' 0 "$listened" a0 "$((listened * \${HEARD:-1}))" a2 "$((listened * \${ACTIVE:-0}))"
+        }
         event_emit_result() { echo "event $2" >&3; }
         cluster_state_set() {
             if [ "$1" = replaced ]; then kube record "$2" || return 1; fi
@@ -135,6 +139,7 @@ describe("a lost member", () => {
         ["there are two members", "too-few", { pods: ["ready", "pending"], list: THREE.slice(0, 2) }],
         ["a peer still reaches it", "reachable", { pods: ["ready", "ready", "deadNode"], env: { ACTIVE: "1" } }],
         ["the peers' connections are unknown", "reachable", { code: "etcd_http_get() { echo other; }" }],
+        ["the peers hear nothing but keepalives", "reachable", { env: { HEARD: "0" } }],
         ["a rollout runs", "rollout", { env: { ROLLOUT: "1" } }],
         ["a rollout is incomplete", "rollout", { code: `sed -i '1s/new/old/' "$STATE_DIR/pods"` }],
         ["the rollout cannot be read", "unknown", { broken: "'get job '*" }],

@@ -1,8 +1,11 @@
 // etcd keeps one "active" flag per peer. A failed request clears it, and only a new connection sets it again.
 import assert from "node:assert/strict";
 import { once } from "events";
+import * as fs from "fs";
 import { createServer, type AddressInfo, type Socket } from "net";
+import * as path from "path";
 
+import { SCRIPTS } from "../../tools/support/scripts";
 import { Cluster } from "../support/shell/cluster";
 import type { FakePod } from "../support/shell/pod";
 
@@ -63,7 +66,8 @@ describe("a member whose old address fails after its new one has answered", () =
 describe("a member whose peer has received a snapshot", () => {
     const env = { ETCD_SNAPSHOT_COUNT: "10", ETCD_SNAPSHOT_CATCHUP_ENTRIES: "10" };
 
-    it("is Ready after a restart without restarting etcd again", () =>
+    /** Runs `work` with a follower that etcd counts twice on `peer`, the other follower. */
+    const afterSnapshot = (work: (cluster: Cluster, pod: FakePod, others: FakePod[]) => Promise<void>) =>
         Cluster.with({ replicas: 3, tls: false, env }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -79,10 +83,27 @@ describe("a member whose peer has received a snapshot", () => {
             await peer.create();
             await cluster.allReady();
             assert.equal(await countOf(peer, id), 2, "etcd counts each peer again after a snapshot");
+            await work(cluster, pod, [leader, peer]);
+        });
 
+    it("is Ready after a restart without restarting etcd again", () =>
+        afterSnapshot(async (cluster, pod) => {
             await pod.vanish();
             await pod.create();
             await cluster.allReady();
             assert.doesNotMatch(pod.said, /restarting etcd once to reconnect|continuing anyway/);
+        }));
+
+    it("counts as cut off for replaceLostMemberAfter once it is gone, and not before", () =>
+        afterSnapshot(async (cluster, pod, others) => {
+            const script = `for module in env text file clock pod etcd membership; do . /scripts/lib/$module.sh; done
+                ${fs.readFileSync(path.join(SCRIPTS, "replace/lost.sh"), "utf8")}
+                LOST=${pod.spec.ordinal}
+                etcd_read_members "$LOCAL_CLIENT_URL"
+                if lost_is_cut_off '${others.map(({ spec }) => spec.ordinal).join(" ")}'; then echo cut off; else echo reached; fi`;
+            const verdict = async () => (await others[0]!.exec(["/toolbox/sh", "-c", script], 60)).output.trim();
+            assert.equal(await verdict(), "reached");
+            await pod.vanish();
+            await cluster.waitFor("the member to count as cut off", async () => (await verdict()) === "cut off", 30);
         }));
 });

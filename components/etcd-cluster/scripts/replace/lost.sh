@@ -9,6 +9,8 @@
 #
 # Sets: CLAIM_GOING CLAIM_UID EVIDENCE LOST LOST_POD_UID OBJECTION STATE
 
+LISTEN_SECONDS=5      # many heartbeats, and longer than a member without a leader pauses between its requests for votes
+
 # lost_read: writes the file `claims`, one line for each pod with a PVC: ORDINAL STATE POD_UID CLAIM_UID CLAIM_GOING READY_SINCE.
 # STATE is ready, lost or other. Fails with KUBE_ERROR.
 lost_read() {
@@ -113,12 +115,22 @@ lost_member_problem() {
     fi
 }
 
-# lost_is_cut_off ORDINALS: whether each of these members reports a connection to some peer, but none to LOST.
+# lost_is_cut_off ORDINALS: whether each of these members receives Raft messages from some peer for LISTEN_SECONDS, but none from LOST.
+# etcd's gauge of active peers cannot show that: after a snapshot it counts every peer twice, and so a disconnected one once.
 lost_is_cut_off() {
     local i id
     id=$(membership_own_members | awk -v lost="$LOST" '$1 == lost { print $2 }')
     for i in $1; do
-        etcd_http_get "$(pod_metrics_url "$i")/metrics" | grep '^etcd_network_active_peers{.*} [1-9]' >"$SCRATCH_DIR/peers" || return 1
-        if grep -Fq "Remote=\"$id\"" "$SCRATCH_DIR/peers"; then return 1; fi
+        lost_print_received "$i" >"$SCRATCH_DIR/received-$i" || return 1
     done
+    sleep "$LISTEN_SECONDS"
+    for i in $1; do
+        lost_print_received "$i" | grep -Fvx -f "$SCRATCH_DIR/received-$i" >"$SCRATCH_DIR/peers" || return 1
+        if grep -Fq "From=\"$id\"" "$SCRATCH_DIR/peers"; then return 1; fi
+    done
+}
+
+# lost_print_received ORDINAL: prints the bytes that this member has received, one line for each peer. Keepalives have the sender 0.
+lost_print_received() {
+    etcd_http_get "$(pod_metrics_url "$1")/metrics" | grep '^etcd_network_peer_received_bytes_total{From="[1-9a-f]'
 }
