@@ -534,7 +534,7 @@ config:
     default: ""
     description: |-
       Confirms that recoverSnapshot replaces the keys of a serving cluster, the data of a running member, or newer data in the store. pulumi up prints the value, which works once.
-      A change stops client writes, takes a safety backup and restores, if the value matches.
+      A change stops client writes, restores and takes a safety backup, if the value matches.
   acceptVolumes:
     default: ""
     description: |-

@@ -2,7 +2,6 @@
 import { execFileSync } from "child_process";
 import * as fs from "fs";
 import { pipeline } from "stream/promises";
-import { setTimeout as sleep } from "timers/promises";
 
 import { byAge, type Backup } from "../catalogue/names";
 import { choose, listNewestPoints, type Choice } from "../choice/choose";
@@ -11,12 +10,13 @@ import { describePoint } from "../choice/origin";
 import { checkHash, withDownload } from "../contents/base";
 import { fetchManifest } from "../contents/usable";
 import type { ListedPoint } from "../contract";
-import { exitWhenEnded, readFact, recordFact } from "../facts";
+import { awaitFact, exitWhenEnded, readFact, recordFact } from "../facts";
 import { withPoint, type Rebuilt } from "../replay/point";
 import { NotRestorable } from "../replay/target";
 import { availableStores, call, inStore, reportWaits } from "../store/client";
 import { StoreError } from "../store/wire";
 import { log, errorMessage, MINUTE, variable, workPath } from "../support";
+import { serveSafetyBackup } from "./safety";
 
 /** Whether clients may have seen this revision decides where the revisions begin after a restore. */
 const HIGH_REVISION = 1e14;
@@ -29,17 +29,25 @@ export async function restore(): Promise<void> {
             await inStore(store, () => call("keys", undefined));
         }
         recordFact("begun", "yes");
-        while (readFact("life") === "") {
-            await sleep(300);
+        // A pod that only finishes an earlier one's safety backup gets no `life`. place.sh receives a file by itself.
+        await awaitFact(() => readFact("life") || readFact("safety-step"));
+        if (readFact("life") && /^(backup|archive):/.test(variable("SOURCE"))) {
+            await fetchSource();
         }
-        reportWaits(progress);
-        const choice = await chooseAndRecord();
-        await inStore(choice.store, () => offeringPreceding(choice, () => fetchSnapshot(choice)));
-        recordFact("fetched", "yes");
+        if (process.env.SAFETY_STORE) {
+            await serveSafetyBackup();
+        }
     } catch (error) {
         recordFact("failed", `${causeOf(error)}: ${errorMessage(error)}`);
         throw error;
     }
+}
+
+async function fetchSource(): Promise<void> {
+    reportWaits(progress);
+    const choice = await chooseAndRecord();
+    await inStore(choice.store, () => offeringPreceding(choice, () => fetchSnapshot(choice)));
+    recordFact("fetched", "yes");
 }
 
 /** The command takes `store` for a fault that may pass, and any other cause for a refusal. */

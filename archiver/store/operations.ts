@@ -173,7 +173,7 @@ async function* keys(): AsyncGenerator<string> {
     }
 }
 
-const STEPS = ["check-writer", "copy", "publish"] as const;
+const STEPS = ["check", "check-writer", "copy", "publish"] as const;
 
 interface StepRequest {
     step: (typeof STEPS)[number];
@@ -185,8 +185,10 @@ interface StepRequest {
 async function step({ step, directory }: StepRequest): Promise<void> {
     const env = {
         RESULTS_NAME: process.env.BASE_RESULTS ?? "",
-        // The archiver decides which of its bases to delete.
-        RETENTION: "bucket",
+        // The archiver decides which of its bases to delete, and a safety backup must not expire the rollback's source.
+        ...(step !== "check" && { RETENTION: "bucket" }),
+        // Only a scheduled backup may resume that Job.
+        VOLUME_JOB: "",
     };
     if (!STEPS.includes(step)) {
         throw new StoreError("refused", `${step} is no step of this container`);

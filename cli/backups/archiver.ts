@@ -24,9 +24,9 @@ import { Refusal, UsageError } from "../terminal/errors";
 import { log, printable } from "../terminal/output";
 import { startReader } from "./reader";
 
-/** Without the archiver's pod, the template of a backup shows it: that leaves the bases to the archiver. */
+/** Without the archiver's pod, the template of a restore shows it: its retention leaves the bases to the archiver. */
 export function isContinuous(view: Objects): boolean {
-    const template = findObject(view, "Job", view.cluster.names.safetyTemplate)?.spec?.template.spec;
+    const template = findObject(view, "Job", view.cluster.names.replayTemplate)?.spec?.template.spec;
     const keepsBases = allContainers(template).some(({ env }) => env?.some(({ name }) => name === "KEEP_BASES"));
     return keepsBases || findArchiver(view) !== undefined;
 }

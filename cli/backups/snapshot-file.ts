@@ -2,6 +2,8 @@
 import type { ChildProcess } from "child_process";
 import { createHash } from "crypto";
 import * as fs from "fs";
+import type { Writable } from "stream";
+import { pipeline } from "stream/promises";
 
 import { UPLOADED, RESERVE_BYTES, type UploadName } from "../../components/etcd-cluster/for-cli";
 import type { Connection } from "../../etcd-client/connection";
@@ -55,11 +57,21 @@ export async function sendFile(cluster: Cluster, args: string[], file: string): 
     await reportingProgress(progress, awaitTransfer(child)).finally(() => input.destroy());
 }
 
-/** Saves a snapshot. The file gets its name only once its hash has been checked. */
-export function downloadSnapshot(etcd: Connection, file: string): Promise<Snapshot> {
+/** Runs kubectl, and writes its output. kubectl itself ignores a failed write, as on a full disk. */
+export async function receiveFile(cluster: Cluster, args: string[], output: Writable): Promise<void> {
+    const child = cluster.kubectl.start(args, ["ignore", "pipe", "pipe"]);
+    await Promise.all([pipeline(child.stdout!, output), awaitTransfer(child)]).finally(() => child.kill());
+}
+
+export const downloadSnapshot = (etcd: Connection, file: string): Promise<Snapshot> =>
+    saveChecked(file, (output) => receiveSnapshot(etcd, output));
+
+/** Saves the snapshot that `receive` writes. The file gets its name only once its hash has been checked. */
+export function saveChecked(file: string, receive: (output: Writable) => Promise<void>): Promise<Snapshot> {
     const part = `${file}.part`;
     return removingAfterwards(part, async () => {
-        await receiveSnapshot(etcd, fs.createWriteStream(part, { ...SNAPSHOT_WRITING, flush: true }));
+        const output = fs.createWriteStream(part, { ...SNAPSHOT_WRITING, flush: true });
+        await reportingProgress(() => formatSize(output.bytesWritten), receive(output));
         const snapshot = await checkSnapshot(part);
         fs.renameSync(part, file);
         return snapshot;
@@ -86,7 +98,7 @@ export function reportingProgress(progress: () => string, transfer: Promise<void
     return transfer.finally(() => clearInterval(timer));
 }
 
-export async function awaitTransfer(child: ChildProcess): Promise<void> {
+async function awaitTransfer(child: ChildProcess): Promise<void> {
     let stderr = "";
     child.stderr!.on("data", (data: Buffer) => (stderr += data));
     if ((await waitForExit(child)) !== 0) {

@@ -10,6 +10,7 @@ import {
     CONTAINER,
     namesOf,
     type Call,
+    type ClusterState,
     type Names,
     type RestoreStep,
 } from "../../components/etcd-cluster/for-cli";
@@ -119,6 +120,12 @@ export class Cluster {
         const verb = object.metadata?.resourceVersion ? "replace" : "create";
         const call = this.kubectl.run([verb, "--filename=-", "--output=json"], { input: JSON.stringify(object) });
         return JSON.parse(await succeeding(call, `${verb} ${object.kind} ${object.metadata?.name}`)) as T;
+    }
+
+    /** Writes keys of the cluster state. `purpose` completes "cannot ..." in an error. */
+    async patchState(data: ClusterState, purpose: string): Promise<void> {
+        const flags = ["--field-manager=etcd-cluster", "--type=merge", `--patch=${JSON.stringify({ data })}`];
+        await succeeding(this.kubectl.run(["patch", "configmap", this.names.clusterState, ...flags]), purpose);
     }
 
     /** Deletes exactly this object, never a successor of the same name. Does not wait. */

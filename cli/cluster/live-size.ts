@@ -1,14 +1,11 @@
 /** The size of the current keys. etcd cannot distinguish them from their history, so `reclaim` records the size that it leaves. */
-import { succeeding } from "./kubectl";
 import { clusterTime, type View } from "./view";
 
 const VALID_SECONDS = 3600;
 
 export async function recordLiveBytes(view: View, bytes: number): Promise<void> {
-    const { kubectl, names } = view.cluster;
-    const patch = JSON.stringify({ data: { reclaimed: `${clusterTime(view)} ${bytes} ${view.state?.formed}` } });
-    const flags = ["--field-manager=etcd-cluster", "--type=merge", `--patch=${patch}`];
-    await succeeding(kubectl.run(["patch", "configmap", names.clusterState, ...flags]), "record the database's size");
+    const reclaimed = `${clusterTime(view)} ${bytes} ${view.state?.formed}`;
+    await view.cluster.patchState({ reclaimed }, "record the database's size");
 }
 
 /** The recorded size, or 0 if the record is old or has another cluster ID, as it has after a restore. */

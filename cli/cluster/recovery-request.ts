@@ -24,6 +24,8 @@ export const newNonce = (): string => randomBytes(4).toString("hex");
 
 export const requestedOrdinal = ({ request }: Request): number => Number(request.split(" ")[0]);
 
+export const requestedNonce = ({ request }: Pick<Request, "request">): string => request.split(" ")[1]!;
+
 export const isCompleted = ({ state }: View, { request }: Request): boolean => state?.recovered === request;
 
 /** This command's request, if the members see it. */

@@ -21,7 +21,7 @@ import { wrongPassword } from "./root-password";
 import { scaledToZero } from "./scaled-to-zero";
 import { slowFindings } from "./slow";
 import { missingTemplates } from "./templates";
-import { abandoned, halfReplaced, pending, unseen, volumeAtRisk } from "./unfinished";
+import { abandoned, halfReplaced, pending, unsavedSafetyCopy, unseen, volumeAtRisk } from "./unfinished";
 
 export async function readWarnings(cluster: Cluster): Promise<CoreV1Event[]> {
     const events = await cluster.list<CoreV1Event>("events", "--field-selector=type=Warning");
@@ -80,6 +80,7 @@ export function risks(view: View, warnings: CoreV1Event[], now: Date): Finding[]
     }
     const all: Found[] = [
         expiredElsewhere(view, now),
+        unsavedSafetyCopy(view),
         staleLogins(view),
         unappliedChange(view),
         ...slowFindings(view),

@@ -11,8 +11,8 @@ export const hasBackups = (view: View): boolean =>
     findObject(view, "ConfigMap", view.cluster.names.backup) !== undefined;
 
 function findMissing(view: View): Found {
-    const { backupList, restoreTemplate, safetyTemplate, replayTemplate } = view.cluster.names;
-    const needed = [restoreTemplate, ...(hasBackups(view) ? [backupList, safetyTemplate, replayTemplate] : [])];
+    const { backupList, restoreTemplate, replayTemplate } = view.cluster.names;
+    const needed = [restoreTemplate, ...(hasBackups(view) ? [backupList, replayTemplate] : [])];
     const missing = needed.filter((name) => !findObject(view, "Job", name));
     return (
         missing.length > 0 && {

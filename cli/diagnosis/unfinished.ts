@@ -9,7 +9,8 @@ import {
     isRefused,
     type Request,
 } from "../cluster/recovery-request";
-import type { Member, View } from "../cluster/view";
+import { hasSafetyCopy, saveSafetyCopyCommand } from "../cluster/safety-copies";
+import { findObject, jobEndCondition, type Member, type View } from "../cluster/view";
 import { newSnapshotName } from "../support/local-file";
 import { quoted } from "../terminal/output";
 import type { Advice, Found } from "./finding";
@@ -61,6 +62,24 @@ export function abandoned(view: View): Found {
             data: "It has changed nothing, and does not continue by itself.",
             next: resumingCommand(view, request),
             manual: "docs/commands.md, 'Safety'",
+        }
+    );
+}
+
+/** A restore Job that still runs is about to back the copy up. */
+export function unsavedSafetyCopy(view: View): Found {
+    const { restore, restoreNow } = view.cluster.names;
+    const jobs = [restore, restoreNow].flatMap((name) => findObject(view, "Job", name) ?? []);
+    const member = view.members.find(hasSafetyCopy);
+    return (
+        member &&
+        jobs.every((job) => job.spec?.suspend === true || jobEndCondition(job)) && {
+            id: "safety-copy-unsaved",
+            problem: `The data from before a rollback is still on the volume of ${member.name}.`,
+            data: "It may be the only copy of that data, and it takes space that the member needs for a defragmentation.",
+            advice: "This moves it to a local file, unencrypted. To back it up instead, repeat the command that rolled back.",
+            next: saveSafetyCopyCommand(view.cluster),
+            manual: "docs/disaster-recovery.md, 'Roll back'",
         }
     );
 }

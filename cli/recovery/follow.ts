@@ -15,15 +15,16 @@ import {
     withdraw,
     type Request,
 } from "../cluster/recovery-request";
+import { LOST } from "../cluster/safety-copies";
 import { memberAt, memberNamed, readView, readViewOfObjects, type Member, type View } from "../cluster/view";
 import { awaitView, deleteVolume } from "../cluster/wait";
 import { afterFirstChange, EXIT, Refusal } from "../terminal/errors";
 import { log } from "../terminal/output";
 import { carryOut, type Plan, type Result, type Step } from "../terminal/plan";
 import { planContinuation, type RecoveryOptions } from "./plan";
-import { attending, deleteRestoreJob } from "./restore-job";
+import { deleteRestoreJob } from "./restore-job";
 import { RestoreProgress } from "./restore-progress";
-import { undoCommand } from "./safety-copy";
+import { finishSafetyCopy, undoCommand } from "./safety-copy";
 
 /** A pod reports an obstacle that may be seconds old, and a new pod needs a moment to be scheduled. */
 const GRACE_MS = 45_000;
@@ -35,15 +36,14 @@ const ASKING_MS = 30_000;
 export function resume(view: View, request: Request, options: RecoveryOptions): Promise<number> {
     const plan = planContinuation(view, request, options);
     const alreadyDone = isCompleted(view, request);
-    const following = () => follow(view.cluster, request, plan, alreadyDone);
-    return carryOut(view.cluster, options, plan, () =>
-        request.safety === "file" ? attending(view.cluster, request.request, following) : following(),
-    );
+    return carryOut(view.cluster, options, plan, () => follow(view.cluster, request, plan, alreadyDone));
 }
 
 export async function follow(cluster: Cluster, request: Request, plan: Plan, alreadyDone = false): Promise<Result> {
     const serving = await awaitRecovery(cluster, request);
     log(`- ${memberAt(serving, requestedOrdinal(request)).name} serves, and the others may join`);
+    const hasSafetyCopy = request.safety !== undefined && request.safety !== "none";
+    const saved = hasSafetyCopy ? await finishSafetyCopy(serving, request) : undefined;
     for (const step of plan.steps.filter(({ action }) => action === "delete-volume")) {
         await replaceLostVolume(cluster, step).catch(afterFirstChange());
     }
@@ -60,13 +60,9 @@ export async function follow(cluster: Cluster, request: Request, plan: Plan, alr
     log(
         "Restart the applications that log in with a password. See docs/disaster-recovery.md, 'After a recovery or restore'.",
     );
-    const undo = request.safety && undoCommand(serving, request);
+    const undo = saved === undefined || saved === LOST ? undefined : undoCommand(cluster, request, saved);
     const value = { recovered: true, alreadyDone, undo };
-    const undoLine = undo
-        ? `\nTo undo this: ${undo}`
-        : request.safety === "store"
-          ? `\nTo undo this, restore the safety backup that this points out: ${cluster.command("backup list")}`
-          : "";
+    const undoLine = describeUndo(saved, undo);
     if (lost) {
         // The request stays, because it fences an old member that returns.
         const next = cluster.command(`member replace ${lost.ordinal}`);
@@ -77,7 +73,15 @@ export async function follow(cluster: Cluster, request: Request, plan: Plan, alr
     return {
         value,
         text: `recovered${alreadyDone ? " by the earlier command" : ""}: all ${view.members.length} members are Ready${undoLine}`,
+        code: saved === LOST ? EXIT.failed : undefined,
     };
+}
+
+function describeUndo(saved?: string, undo?: string): string {
+    if (saved === LOST) {
+        return "\nThis cannot be undone, because the volume with the previous data was lost before that data was saved.";
+    }
+    return saved === undefined ? "" : `\nTo undo this${undo ? `: ${undo}` : ", restore the file that was saved."}`;
 }
 
 /** Deletes a volume that --replace names, unless its member answers. That member quarantines its data and joins by itself. */
@@ -107,7 +111,7 @@ async function awaitRecovery(cluster: Cluster, request: Request): Promise<View> 
         await progress?.read(view);
         if (isCompleted(view, request)) {
             const serves = memberAt(view, requestedOrdinal(request)).report?.hasQuorum === true;
-            return serves && ((await progress?.hasCheckedLogins(view)) ?? true);
+            return serves && ((await progress?.hasFinished(view)) ?? true);
         }
         if (hasBegun(view, request)) {
             progress?.throwIfBlocked(view);

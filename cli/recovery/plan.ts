@@ -12,6 +12,7 @@ import {
     type Request,
 } from "../cluster/recovery-request";
 import { refusal } from "../cluster/refusals";
+import { isSafetyCopyUnsaved } from "../cluster/safety-copies";
 import { findObject, memberAt, memberReason, type Member, type View } from "../cluster/view";
 import { volumeDeletion } from "../cluster/wait";
 import { otherCluster } from "../diagnosis/kept-volumes";
@@ -98,11 +99,11 @@ export function resumable(
     { member, users = false }: RecoveryOptions,
 ): Request | undefined {
     const last = findRequest(view);
-    const isRejoining =
-        last?.purpose === RECOVER &&
-        isCompleted(view, last) &&
+    const isFinishing =
+        last &&
+        (last.purpose === RECOVER ? isCompleted(view, last) : isSafetyCopyUnsaved(view, last)) &&
         byQuorum(view, { serving: true, down: false, unknown: false });
-    const request = isRejoining ? last : (findPendingRequest(view) ?? unfinishedRestore(view, purpose));
+    const request = isFinishing ? last : (findPendingRequest(view) ?? unfinishedRestore(view, purpose));
     return request &&
         isSameCommand(request, purpose) &&
         users === (request.users === "source") &&
@@ -142,7 +143,7 @@ function unfinishedRestore(view: View, purpose: string): Request | undefined {
 export function planContinuation(view: View, request: Request, options: RecoveryOptions): Plan {
     const isDone = isCompleted(view, request);
     const text = isDone
-        ? `This waits for the members to rejoin after the finished request: ${describeRequest(request)}. It does not replace the data again.${request.backup ? " To restore once more, repeat the command when this one has finished." : ""}`
+        ? `This ${isSafetyCopyUnsaved(view, request) ? "saves the safety copy, and " : ""}waits for the members to rejoin after the finished request: ${describeRequest(request)}. It does not replace the data again.${request.backup ? " To restore once more, repeat the command when this one has finished." : ""}`
         : `This continues an earlier request: ${describeRequest(request)}. All later writes are lost.`;
     const plan = completePlan(view, options, [text], [{ action: "continue", source: request.request }]);
     return { ...plan, isHarmless: isDone && !options.replace };

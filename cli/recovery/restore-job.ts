@@ -13,7 +13,7 @@ import { inRestoreJob, type Cluster } from "../cluster/cluster";
 import { copyPodTemplate } from "../cluster/job-template";
 import { succeeding } from "../cluster/kubectl";
 import { allContainers } from "../cluster/pods";
-import { findRestoreJob, ownedBy, REQUEST, type Request } from "../cluster/recovery-request";
+import { ownedBy, REQUEST } from "../cluster/recovery-request";
 import { findObject, type View } from "../cluster/view";
 import { printable } from "../terminal/output";
 
@@ -55,16 +55,6 @@ export async function startRestoreJob(view: View, template: string, variables: R
     );
 }
 
-/** Creates the suspended Job that the restore Job resumes just before it stops the writes. */
-export async function createSafetyJob(view: View, request: Request): Promise<void> {
-    const { safetyTemplate, safetyNow } = view.cluster.names;
-    const copy = copyJobTemplate(view, safetyTemplate, safetyNow, {
-        REASON: `before a rollback to ${request.confirmation!}`,
-    });
-    copy.metadata!.ownerReferences = ownedBy(findRestoreJob(view, request)!);
-    await view.cluster.write(copy);
-}
-
 /** A suspended copy of a template, with these values for the variables that it has. */
 function copyJobTemplate(
     view: View,
@@ -85,12 +75,12 @@ function copyJobTemplate(
 
 /** Deletes the Job's pod before its permissions, which the pod needs to let client writes resume. */
 export async function deleteRestoreJob({ kubectl, names }: Cluster): Promise<void> {
-    const { restoreNow: name, safetyNow } = names;
+    const { restoreNow: name } = names;
     await kubectl.run(["patch", "job", name, "--type=merge", '--patch={"spec":{"suspend":true}}']);
     const remove = (...what: string[]) =>
         succeeding(kubectl.run(["delete", ...what, "--ignore-not-found"], { seconds: 180 }), `delete Job ${name}`);
     await remove("pods", `--selector=job-name=${name}`);
-    await remove(`job/${name}`, `job/${safetyNow}`, `rolebinding/${name}`, `serviceaccount/${name}`);
+    await remove(`job/${name}`, `rolebinding/${name}`, `serviceaccount/${name}`);
 }
 
 /** Undefined while the Job has no pod that answers. */

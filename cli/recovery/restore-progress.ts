@@ -11,10 +11,11 @@ import {
     VETOED,
     type Request,
 } from "../cluster/recovery-request";
-import { jobEndCondition, readView, type View } from "../cluster/view";
+import { isSafetyCopyUnsaved } from "../cluster/safety-copies";
+import { findObject, jobEndCondition, readView, type View } from "../cluster/view";
 import { log, logOnce, printable } from "../terminal/output";
 import { deleteRestoreJob, fetchRestoreProgress, fetchRestoreStatus, startRestoreJob } from "./restore-job";
-import { saveSafetyCopy } from "./safety-copy";
+import { unsavedError } from "./safety-copy";
 
 export class RestoreProgress {
     private readonly report = logOnce();
@@ -42,9 +43,9 @@ export class RestoreProgress {
         this.failure = end?.type === "Failed" ? (message ?? printable(end.message ?? "the Job failed")) : undefined;
     }
 
-    /** Why a request that has not begun never will. The Job overrides the veto in a rollback. This also saves the safety copy. */
+    /** Why a request that has not begun never will. The Job overrides the veto in a rollback. */
     async findObstacle(view: View): Promise<string | undefined> {
-        const { request, file, safety } = this.request;
+        const { request, file } = this.request;
         const job = findRestoreJob(view, this.request);
         if (!job || job.spec?.suspend) {
             return `Job ${view.cluster.names.restoreNow} was ${job ? "suspended" : "deleted"}`;
@@ -52,22 +53,10 @@ export class RestoreProgress {
         if (jobEndCondition(job)) {
             return this.failure ?? (isRefused(view, this.request) ? VETOED : undefined);
         }
-        const status = file || safety === "file" ? await fetchRestoreStatus(view.cluster, request) : undefined;
-        if (status?.needs === "file") {
-            return "the Job's pod was replaced, and has lost the file. Run the command again";
-        }
-        if (status?.needs !== "safety-copy") {
-            return undefined;
-        }
-        // The view may have no reports. After a failed reading, the next poll tries again.
-        const current = await readView(view.cluster).catch(() => undefined);
-        if (!current) {
-            return undefined;
-        }
-        return saveSafetyCopy(current, request).then(
-            () => undefined,
-            (error: Error) => `cannot save the safety copy: ${error.message}. The data is unchanged`,
-        );
+        const status = file ? await fetchRestoreStatus(view.cluster, request) : undefined;
+        return status?.needs === "file"
+            ? "the Job's pod was replaced, and has lost the file. Run the command again"
+            : undefined;
     }
 
     /** Deletes the Job of a withdrawn request. A pod that was killed has not resumed client writes, so this does. */
@@ -93,28 +82,30 @@ export class RestoreProgress {
         }
     }
 
-    /** Whether the restored cluster accepts the logins. If the Job has ended before it could check them, a new one only does that. */
-    async hasCheckedLogins(view: View): Promise<boolean> {
-        const { request } = this.request;
+    /** Whether the restored cluster accepts the logins, and a safety backup is stored. If the Job has ended early, a new one does the rest. */
+    async hasFinished(view: View): Promise<boolean> {
+        const { cluster } = view;
+        const { request, safety } = this.request;
         const job = findRestoreJob(view, this.request);
-        if (view.state?.["logins-recovered"] === request) {
+        const hasCheckedLogins = view.state?.["logins-recovered"] === request;
+        const needsBackup = safety === "store" && isSafetyCopyUnsaved(view, this.request);
+        if (hasCheckedLogins && !needsBackup) {
             return true;
         }
         if (job && !job.spec?.suspend && !jobEndCondition(job)) {
             return false;
         }
-        if (this.hasRestartedJob) {
-            const why = this.failure ?? "its Job has ended early";
-            throw new Error(
-                `the data is restored, but the logins are not checked: ${why}. Next: ${view.cluster.command("doctor")}`,
-            );
+        const template = needsBackup ? cluster.names.replayTemplate : cluster.names.restoreTemplate;
+        if (this.hasRestartedJob || !findObject(view, "Job", template)) {
+            const why = this.failure?.replace(/\. The data is restored.*/s, "") ?? "its Job has ended early";
+            throw hasCheckedLogins
+                ? unsavedError(view, this.request, why)
+                : new Error(
+                      `the data is restored, but the logins are not checked: ${why}. Next: ${cluster.command("doctor")}`,
+                  );
         }
         this.hasRestartedJob = true;
-        await startRestoreJob(view, view.cluster.names.restoreTemplate, {
-            RECOVERY: request,
-            SOURCE: "upload:0",
-            SOURCE_USERS: "no",
-        });
+        await startRestoreJob(view, template, { RECOVERY: request, SOURCE: "upload:0", SOURCE_USERS: "no" });
         return false;
     }
 }

@@ -1,21 +1,24 @@
-/** The copy of the keys that a restore replaces. Without a store, this command saves it to a local file while client writes are stopped. */
+/**
+ * The data that a rollback has replaced. The member keeps it on its volume, until the restore Job has backed it up or this command has
+ * saved it to a local file. See scripts/backup/lib/safety.sh.
+ */
 import * as fs from "fs";
+import * as path from "path";
 
-import { parseBackupName } from "../../archiver/contract";
-import { findBackupResults } from "../backups/results";
-import { downloadSnapshot } from "../backups/snapshot-file";
-import { inRestoreJob, type Cluster } from "../cluster/cluster";
-import { withMember } from "../cluster/connection";
+import { receiveFile, saveChecked, type Snapshot } from "../backups/snapshot-file";
+import { callArguments, type Cluster } from "../cluster/cluster";
+import { isHealthy } from "../cluster/evidence";
 import { succeeding } from "../cluster/kubectl";
-import type { Request } from "../cluster/recovery-request";
-import { findObject, type View } from "../cluster/view";
+import { requestedNonce, requestedOrdinal, type Request } from "../cluster/recovery-request";
+import { findSavedSafetyCopy, hasSafetyCopy, LOST, saveSafetyCopyCommand } from "../cluster/safety-copies";
+import { memberAt, type Member, type View } from "../cluster/view";
 import { restoreWords } from "../diagnosis/unfinished";
 import { Refusal } from "../terminal/errors";
 import { log } from "../terminal/output";
 
 /** The name is in the working directory. It comes from the request, so that a second run of the command finds the file. */
 export const safetyCopyName = ({ name }: Cluster, request: string): string =>
-    `${name}-before-restore-${request.split(" ")[1]!}.db`;
+    `${name}-before-restore-${requestedNonce({ request })}.db`;
 
 /** Call it before the writes are stopped. */
 export function refuseUnlessWritable(): void {
@@ -28,29 +31,83 @@ export function refuseUnlessWritable(): void {
     }
 }
 
-export async function saveSafetyCopy(view: View, request: string): Promise<void> {
+/** Moves a safety copy from the member's volume to a local file. The volume keeps it until the file is complete and durable. */
+export async function saveSafetyCopy(view: View, member: Member, nonce: string, file: string): Promise<Snapshot> {
     const { cluster } = view;
-    const file = safetyCopyName(cluster, request);
-    log(`- saving the current data to ${file}`);
-    await withMember(view, (etcd) => downloadSnapshot(etcd, file));
-    // The file may become the only copy, so its name must survive a power loss too. Windows cannot open a directory.
+    log(`- saving the data from before the rollback to ${file}`);
+    const send = callArguments(member.name, ["safety-copy", "send", nonce]);
+    const saved = await saveChecked(file, (output) => receiveFile(cluster, send, output));
+    // The file becomes the only copy, so its name must survive a power loss too. Windows cannot open a directory.
     if (process.platform !== "win32") {
-        const directory = await fs.promises.open(".", "r");
+        const directory = await fs.promises.open(path.dirname(file), "r");
         await directory.sync().finally(() => directory.close());
     }
-    await succeeding(cluster.kubectl.run(inRestoreJob(cluster, request, "saved")), "report the safety copy");
+    await recordSaved(view, nonce, "file");
+    await deleteSafetyCopy(cluster, member, nonce);
+    return saved;
 }
 
-/** The command that restores the safety copy. Undefined without one, or if the record of the safety backup is gone. */
-export function undoCommand(view: View, request: Request): string | undefined {
+/** Records that no volume has the copy that the cluster state expects, so that nothing waits for it any longer. */
+export async function throwIfSafetyCopyIsLost(view: View): Promise<void> {
+    const [nonce, saved] = [view.state?.["safety-copy"], view.state?.["safety-saved"]].map(
+        (text) => text?.split(" ")[0],
+    );
+    const isAbsent = view.members.every((member) => isHealthy(member) && member.report && !hasSafetyCopy(member));
+    if (nonce && nonce !== saved && isAbsent && !view.state?.["recovery-begun"]) {
+        await recordSaved(view, nonce, LOST);
+        throw new Error(
+            "no member has the data from before the last rollback. That rollback was abandoned, or the volume with that data was replaced or scaled away. Nothing waits for it any longer.",
+        );
+    }
+}
+
+/** The cluster state has a record only for the last rollback. */
+async function recordSaved({ cluster, state }: View, nonce: string, where: string): Promise<void> {
+    if (state?.["safety-copy"]?.startsWith(`${nonce} `)) {
+        await cluster.patchState({ "safety-saved": `${nonce} ${where}` }, "record the safety copy");
+    }
+}
+
+async function deleteSafetyCopy(cluster: Cluster, { name }: Member, nonce: string): Promise<void> {
+    await succeeding(cluster.call(name, ["safety-copy", "delete", nonce]), `delete the safety copy from ${name}`);
+}
+
+/**
+ * Does what is left for the safety copy once the cluster serves, and the Job has backed it up if it is to. Returns where it is, as in
+ * the key `safety-saved`. The view must have the report of the request's member.
+ */
+export async function finishSafetyCopy(view: View, request: Request): Promise<string> {
     const { cluster } = view;
-    const source = request.safety === "file" ? safetyCopyName(cluster, request.request) : findSafetyBackup(view);
-    return source && request.safety !== "none" ? cluster.command(restoreWords(request, source)) : undefined;
+    const member = memberAt(view, requestedOrdinal(request));
+    const nonce = requestedNonce(request);
+    const saved = findSavedSafetyCopy(view, request);
+    const isOnVolume = member.report?.safetyCopies?.includes(nonce) ?? false;
+    if (saved !== undefined && saved !== LOST) {
+        if (isOnVolume) {
+            await deleteSafetyCopy(cluster, member, nonce);
+        }
+        return saved;
+    }
+    if (!isOnVolume) {
+        await recordSaved(view, nonce, LOST);
+        return LOST;
+    }
+    if (request.safety !== "file") {
+        throw unsavedError(view, request, "the Job did not find it there");
+    }
+    await saveSafetyCopy(view, member, nonce, safetyCopyName(cluster, request.request)).catch((error: Error) => {
+        throw unsavedError(view, request, error.message);
+    });
+    return "file";
 }
 
-function findSafetyBackup(view: View): string | undefined {
-    const { proven = "", "proven-run": run } = findBackupResults(view) ?? {};
-    const isSafetyBackup = run && run === findObject(view, "Job", view.cluster.names.safetyNow)?.metadata?.uid;
-    const name = parseBackupName(proven.split("/").at(-1)!);
-    return isSafetyBackup && name ? `backup:${name}` : undefined;
+export const unsavedError = (view: View, request: Request, why: string): Error =>
+    new Error(
+        `the data is restored, but the previous data is still only on the volume of ${memberAt(view, requestedOrdinal(request)).name}: ${why}.\nFix that and run the command again, or save that data elsewhere: ${saveSafetyCopyCommand(view.cluster)}`,
+    );
+
+/** The command that restores the safety copy. Undefined if `snapshot save` has given the file another name. */
+export function undoCommand(cluster: Cluster, request: Request, where: string): string | undefined {
+    const source = where.startsWith("backup:") ? where : safetyCopyName(cluster, request.request);
+    return source === where || fs.existsSync(source) ? cluster.command(restoreWords(request, source)) : undefined;
 }

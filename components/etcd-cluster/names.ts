@@ -78,8 +78,6 @@ export const namesOf = (name: string) => ({
     backupVolume: `${name}-backup-volume`,
     /** The suspended Job that `etcd-cluster backup list` copies. */
     backupList: `${name}-backup-list`,
-    /** The Job that takes a backup before a rollback. It stays suspended until the restore Job resumes it. */
-    safetyBackup: `${name}-safety-backup`,
     /** The Deployment that exports the backup results as metrics. */
     backupMetrics: `${name}-backup-metrics`,
     /** The Deployment behind continuous backups. */
@@ -91,10 +89,8 @@ export const namesOf = (name: string) => ({
     /** The suspended Jobs and the Role that `etcd-cluster restore` copies or binds. */
     restoreTemplate: cutToJobName(`${name}-restore-template`),
     replayTemplate: cutToJobName(`${name}-replay-template`),
-    safetyTemplate: `${name}-safety-template`,
-    /** The objects that `etcd-cluster restore` creates from its templates. */
+    /** The objects that `etcd-cluster restore` creates from a template. */
     restoreNow: cutToJobName(`${name}-restore-now`),
-    safetyNow: `${name}-safety-now`,
     dashboard: `${name}-dashboard`,
     /** The defragmentation CronJob, its ServiceAccount and its Role. */
     defragmentation: `${name}-defrag`,

@@ -10,7 +10,7 @@ const PREPARED = { name: STEM, backup: `backup:${STEM}`, life: "none", keys: "12
 const SERVING = { serving: "url", life: "a1", "current-keys": "5", "current-bytes": "9", "current-revision": "77" };
 
 const place = (facts: Record<string, string>, env: Record<string, string> = {}) =>
-    step("backup/place", { ...PREPARED, ...facts }).with({ RECOVERY: REQUEST, SAFETY_JOB: "safety", ...env });
+    step("backup/place", { ...PREPARED, ...facts }).with({ RECOVERY: REQUEST, SAFETY_STORE: "yes", ...env });
 
 describe("a restore by the config keys", () => {
     const refusal = (facts: Record<string, string>, CONFIRMATION = "", metrics = "") =>
@@ -101,10 +101,10 @@ describe("the entry point of the restore pod", () => {
         });
     });
 
-    it("does not answer, or take a safety copy from, the command of another request", () => {
+    it("does not answer the command of another request", () => {
         const shell = entry({});
-        assert.equal(shell.run("main '1 other backup-other.db' saved").status, 1);
-        assert.equal(shell.file("work/facts"), undefined);
+        assert.equal(shell.run("main '1 other backup-other.db' status").status, 1);
+        assert.equal(shell.file("work/attended"), undefined);
     });
 });
 

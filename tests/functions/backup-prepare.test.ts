@@ -27,6 +27,10 @@ function prepare(code = "", facts: Record<string, string> = DOWNLOADED) {
         kill() { return 1; }
         truncate() { command truncate "$@"; place; }
         place() { facts_set restored url; }
+        facts_set() {
+            echo "$1 $2" >>"$WORK_DIR/facts"
+            if [ "$1" = checked ]; then echo 'ended yes' >>"$WORK_DIR/facts"; fi
+        }
         wal=$WORK_DIR/proof/member/wal
         etcdutl() { if [ "$2" = status ]; then echo 'a, 7, 1, 2 kB'; else echo "$*" >"$DATA_ROOT/restore"; restore; fi; }
         restore() {

@@ -1,7 +1,7 @@
-// The rollback of a serving cluster: backup/place.sh, backup/lib/rollback.sh, backup/gate.sh and member/writes.sh.
+// The rollback of a serving cluster: backup/place.sh, backup/lib/rollback.sh and member/writes.sh.
 import assert from "node:assert/strict";
 
-import { clock, STEM, step } from "../support/shell/backup-step";
+import { STEM, step } from "../support/shell/backup-step";
 import { Shell } from "../support/shell/functions";
 
 const REQUEST = "1 nonce b.db";
@@ -50,7 +50,7 @@ describe("what the restore Job passes to the other containers", () => {
         }
     });
 
-    it("waits for a quorum if a rollback of this cluster is confirmed, so that the safety backup is not skipped", () => {
+    it("waits for a quorum if a rollback of this cluster is confirmed, so that the safety copy is not skipped", () => {
         assert.deepEqual(facts([], { confirmation: CONFIRMATION }), [
             "waiting: a rollback needs a quorum for its safety backup. To restore without one, unset confirmRollback and run pulumi up --replace '**:RandomString::*-recovery'",
         ]);
@@ -77,13 +77,13 @@ describe("a rollback", () => {
             "current-keys": "5",
         };
         const shell = step("backup/place", { begun: "yes", "begun-prepare": "yes", ...prepared })
-            .with({ RECOVERY: REQUEST, CONFIRMATION, SAFETY_JOB: "safety", SAFETY_RESULTS: "safety-results" })
+            .with({ RECOVERY: REQUEST, CONFIRMATION, SAFETY_STORE: "yes", SAFETY_RESULTS: "results" })
             .has("state/place/cluster-state", [key("formed", "a1"), key("recover-from")].join("\n"));
         const { status, out } = shell.run(`
             exec 3>&1
             did() { echo "$*" >&3; }
             no() { KUBE_ERROR=unreachable; return 1; }
-            succeeded='' active='' alarm=no
+            alarm=no
             event_emit() { [ "$2" = Plan ] || echo "$2 $3" >>"$DATA_ROOT/events"; }
             measure_room() { :; }
             event_report_status() { :; }
@@ -98,32 +98,26 @@ describe("a rollback", () => {
                     'sh /scripts/member/writes.sh '*) did "$4"; "writes_\${4#are-}" ;;
                 esac
             }
-            writes_stop() { alarm=yes; }
+            writes_stop() { alarm=yes; echo 41; }
             writes_resume() { alarm=no; }
             writes_stopped() { [ "$alarm" = yes ]; }
-            step_run_bounded() {
-                if [ "$5" = ROLLBACK=ready ]; then did start; safety_start; return; fi
-                did backup; echo "$*" >"$DATA_ROOT/gate"; safety_backup
-            }
-            safety_start() { :; }
-            safety_backup() { echo 'backup s.db is verified' >"$SCRATCH_DIR/safety-backup"; }
+            date() { echo 2026-11-27T04:00:00Z; }
+            origin_print() { :; }
+            sleep() { if [ "$(facts_get safety-step)" = check ]; then did check; safety_check; fi; }
+            safety_check() { echo cluster=a1 >"$SAFETY_DIR/comparison"; facts_set safety-checked yes; facts_set safety-step -; }
             kube() {
                 case "$*" in
-                    'get job safety'*) read_job "$5" ;;
-                    'patch job safety'*'{"spec":{"suspend":true}}') did suspend; suspend ;;
                     'patch configmap marker'*) did claim; echo "$7" >"$DATA_ROOT/claim"; claim ;;
                     *) did "$*" ;;
                 esac
             }
-            read_job() { printf '%s' "$1" | sed "s/^jsonpath=//; s/{.status.succeeded}/$succeeded/; s/{.status.active}/$active/"; }
-            suspend() { :; }
             claim() { :; }
             ${code}
             main`);
         assert.match(shell.file("work/facts")!, /^ended yes$/m, "the other containers are told to end");
         return { status, steps: out.join(" ").replace(/^are-stopped ?/, ""), verdict: shell.file("verdict"), shell };
     }
-    const ALL_STEPS = "place start stop backup are-stopped claim await";
+    const ALL_STEPS = "place check stop are-stopped claim await";
 
     function assertFails(code: string, steps: string, why: RegExp): void {
         const result = rollBack(code);
@@ -131,55 +125,39 @@ describe("a rollback", () => {
         assert.match(result.verdict!, why);
     }
 
-    it("places the file, starts the safety backup's pod, stops writes, takes the safety backup, and only then claims the request", () => {
+    it("places the file and checks the store while the cluster serves, and claims the request as soon as writes are stopped", () => {
         const { status, steps, shell } = rollBack();
         assert.deepEqual([status, steps], [0, ALL_STEPS]);
+        const record = `nonce store taken=2026-11-27T04:00:00Z last-revision=41 confirmation=${CONFIRMATION} cluster=a1`;
         assert.deepEqual(JSON.parse(shell.file("data/claim")!), {
-            data: { rollback: REQUEST, "recovery-begun": REQUEST, "recovery-refused": null },
+            data: { rollback: REQUEST, "recovery-begun": REQUEST, "recovery-refused": null, "safety-copy": record },
         });
-        assert.deepEqual(shell.file("data/events")!.split("\n"), [
-            "SafetyBackup the data before the rollback is kept: backup s.db is verified",
-            "Restoring restoring b",
-        ]);
-        assert.match(
-            shell.file("data/gate")!,
-            /TERMINATION_LOG=\S+\/safety-backup ROLLBACK=verified BACKUP_JOB=safety RESULTS_NAME=safety-results BEFORE_CHANGE=require DESIRED_REPLICAS=0 .*\/backup\/gate\.sh$/,
-        );
     });
 
-    it("takes no safety backup of a cluster that still has no key once its writes are stopped", () => {
+    it("keeps no safety copy of a cluster that still has no key once its writes are stopped", () => {
         const empty = "facts_set current-keys 0; CONFIRMATION=''";
-        assert.equal(rollBack(`${empty}; etcd_get() { :; }`).steps, "place stop get are-stopped claim await");
-        assertFails(`${empty}; etcd_get() { echo /k; }`, "place stop get delete resume", /has written keys/);
-        assertFails(`${empty}; etcd_get() { no; }`, "place stop get delete resume", /does not answer/);
+        const { steps, shell } = rollBack(`${empty}; etcd_get() { :; }`);
+        assert.equal(steps, "place stop get are-stopped claim await");
+        assert.doesNotMatch(shell.file("data/claim")!, /safety/);
+        assertFails(`${empty}; etcd_get() { echo /k; }`, "place stop get resume delete", /has written keys/);
+        assertFails(`${empty}; etcd_get() { no; }`, "place stop get resume delete", /does not answer/);
     });
 
     it("resumes writes if the users have changed since they were read", () => {
         const at = (revision: number) => `facts_set auth-revision 7; etcd_auth() { echo 'AuthRevision: ${revision}'; }`;
-        assert.equal(rollBack(at(7)).steps, "place start stop backup auth are-stopped claim await");
-        assertFails(at(70), "place start stop backup auth delete suspend resume", /users or roles have changed/);
+        assert.equal(rollBack(at(7)).steps, "place check stop auth are-stopped claim await");
+        assertFails(at(70), "place check stop auth resume delete", /users or roles have changed/);
     });
 
     describe("without a store", () => {
-        const COMMAND = `SAFETY_JOB='' COMMANDED=yes; approval_read_confirmation() { :; }`;
-        const attend = 'file_write "$WORK_DIR/attended" "$(clock_now)"';
-
-        it("claims the request once the command has saved the safety copy", () => {
-            const saves = `sleep() { did "$(facts_get needs)"; facts_set saved yes; }`;
-            assert.equal(
-                rollBack(`${COMMAND}; ${attend}; ${saves}`).steps,
-                "place stop safety-copy are-stopped claim await",
-            );
+        it("has the member keep the safety copy for the command", () => {
+            const { steps, shell } = rollBack("SAFETY_STORE='' COMMANDED=yes; approval_read_confirmation() { :; }");
+            assert.equal(steps, "place stop are-stopped claim await");
+            assert.equal(JSON.parse(shell.file("data/claim")!).data["safety-copy"], "nonce file");
         });
 
-        it("never stops writes for a command that was killed", () =>
-            assertFails(`${COMMAND}; ${clock(60)} >/dev/null`, "place delete", /the command has ended/));
-
-        it("resumes writes if the command is killed while it saves the copy", () =>
-            assertFails(`${COMMAND}; ${clock(60)} >/dev/null; ${attend}`, "place stop delete resume", /has ended/));
-
         it("is refused to the config keys", () =>
-            assertFails("SAFETY_JOB=''", "", /^unconfirmed: .* no place for a safety copy/));
+            assertFails("SAFETY_STORE=''", "", /^unconfirmed: .* no place for a safety copy/));
     });
 
     it("is refused to the command while a change to clients has not finished", () =>
@@ -200,66 +178,30 @@ describe("a rollback", () => {
     for (const [what, code, why] of [
         ["the pods cannot be read", "pods_read() { no; }", /^rollback: cannot read the pods: unreachable/],
         ["a member runs older scripts", "revision=old", /^rollback: some members have not been restarted/],
-        ["the safety Job cannot be read", "read_job() { no; }", /^rollback: cannot read Job safety: unreachable/],
     ] as const) {
         it(`does not stop writes if ${what}`, () => {
-            assertFails(`place() { did place; ${code}; }`, "place delete", why);
+            assertFails(`place() { did place; ${code}; }`, "place check delete", why);
         });
     }
 
-    it("does not stop writes if the pod of the safety backup does not get ready", () =>
-        assertFails("safety_start() { false; }", "place start delete suspend", /^rollback: the safety backup failed/));
+    const FAILED_CHECK = "safety_check() { facts_set failed 'store: denied'; }";
 
-    for (const [state, job] of [
-        ["completed", "succeeded=1"],
-        ["running", "active=1"],
-    ] as const) {
-        it(`refuses the ${state} safety backup of an earlier attempt if writes have continued since`, () => {
-            assertFails(
-                job,
-                "place are-stopped delete",
-                /^rollback: the safety backup of an earlier attempt lacks the writes.* pulumi up --replace '\*\*:Job::\*-safety-backup'/,
-            );
-        });
+    it("does not stop writes if the store or the member's data fails its check", () =>
+        assertFails(FAILED_CHECK, "place check delete", /^store: denied\. Nothing was changed$/));
 
-        it(`accepts that ${state} safety backup if writes have stayed stopped`, () => {
-            assert.equal(
-                rollBack(`${job} alarm=yes`).steps,
-                "place are-stopped start stop backup are-stopped claim await",
-            );
-        });
-    }
-
-    const FAILED_BACKUP = `safety_backup() { echo 'upload: denied' >"$SCRATCH_DIR/safety-backup"; return 1; }`;
+    const DISARMED = "writes_stopped() { no; }";
     for (const [what, code, steps, why] of [
         [
             "stopping them fails, perhaps after it took effect",
             "writes_stop() { no; }",
-            "stop delete",
+            "stop",
             /^rollback: cannot stop client writes: unreachable/,
         ],
-        [
-            "the safety backup fails",
-            FAILED_BACKUP,
-            "stop backup delete",
-            /^rollback: the safety backup failed: upload: denied/,
-        ],
-        [
-            "the safety Job cannot be suspended again",
-            `${FAILED_BACKUP}; suspend() { no; }`,
-            "stop backup delete",
-            /^rollback: the safety backup failed/,
-        ],
-        [
-            "the alarm was disarmed meanwhile",
-            "writes_stopped() { no; }",
-            "stop backup are-stopped delete",
-            /^rollback: alarm NOSPACE was disarmed during the safety backup/,
-        ],
-        ["the pod is terminated", "safety_backup() { kill $$; }", "stop backup", /^stopped: the pod was terminated/],
+        ["the alarm was disarmed meanwhile", DISARMED, "stop are-stopped", /^rollback: alarm NOSPACE was disarmed/],
+        ["the pod is terminated", "writes_stop() { kill $$; }", "stop", /^stopped: the pod was terminated/],
     ] as const) {
         it(`resumes writes if ${what}`, () => {
-            assertFails(code, `place start ${steps} suspend resume`, why);
+            assertFails(code, `place check ${steps} resume delete`, why);
         });
     }
 
@@ -268,20 +210,20 @@ describe("a rollback", () => {
         ["was replaced", `sed -i s/nonce/other/ "$STATE_DIR/cluster-state"`],
         ["became unreadable", 'rm "$STATE_DIR/cluster-state"'],
     ] as const) {
-        it(`resumes writes and claims nothing if the request ${what} during the safety backup`, () => {
+        it(`resumes writes and claims nothing if the request ${what} while they were being stopped`, () => {
             assertFails(
-                `safety_backup() { ${change}; }`,
-                "place start stop backup are-stopped delete suspend resume",
+                `writes_stop() { alarm=yes; ${change}; }`,
+                "place check stop are-stopped resume delete",
                 /^rollback: the request was withdrawn, or the API server does not answer\. Nothing was changed$/,
             );
         });
     }
 
     it("resumes the writes that a killed pod stopped, even if it fails before stopping them itself", () => {
-        assertFails("alarm=yes revision=old", "suspend resume", /^rollback: some members/);
+        assertFails("alarm=yes revision=old", "resume", /^rollback: some members/);
         assertFails(
             "alarm=yes; facts_set prepared ''; facts_set failed 'store: denied'",
-            "suspend resume",
+            "resume",
             /^store: denied\. Nothing was changed$/,
         );
     });
@@ -293,24 +235,17 @@ describe("a rollback", () => {
         const begun = /^held: blocked\. The rollback has begun\. .* etcd-cluster recover returns to it$/;
         assertFails(HELD, ALL_STEPS, begun);
         assertFails(`alarm=yes; ${CLAIMED}; ${HELD}`, "await", begun);
-        assertFails(FAILED_BACKUP, "place start stop backup delete suspend resume", /denied\. .*Nothing was changed$/);
-    });
-
-    it("names a restore into a new stack if the store takes no safety backup", () => {
-        assert.ok(
-            rollBack(FAILED_BACKUP).verdict!.includes(`restore backup:${STEM} into a new stack, with recoverStore`),
-        );
     });
 
     it("tells a user of the command to repeat that, and not pulumi up", () => {
         assert.match(
-            rollBack("COMMANDED=yes succeeded=1; approval_read_confirmation() { :; }").verdict!,
+            rollBack(`COMMANDED=yes; ${DISARMED}; approval_read_confirmation() { :; }`).verdict!,
             /the same etcd-cluster command/,
         );
     });
 
     it("reports how to resume writes only if it cannot do so itself", () => {
-        const events = (code: string) => rollBack(`${FAILED_BACKUP}; ${code}`).shell.file("data/events")!;
+        const events = (code: string) => rollBack(`${DISARMED}; ${code}`).shell.file("data/events")!;
         assert.doesNotMatch(events(":"), /WritesStopped/);
         assert.match(
             events("writes_resume() { no; }"),
@@ -320,7 +255,7 @@ describe("a rollback", () => {
 
     it("repeats a failed claim", () => {
         const { status, steps } = rollBack("claim() { claim() { :; }; no; }");
-        assert.deepEqual([status, steps], [0, "place start stop backup are-stopped claim claim await"]);
+        assert.deepEqual([status, steps], [0, "place check stop are-stopped claim claim await"]);
     });
 
     it("keeps the file, and writes stopped, once the claim may have been applied", () => {
@@ -350,78 +285,29 @@ describe("the restore Job's other containers", () => {
     });
 });
 
-describe("the gate of a rollback", () => {
-    /** The replicas and the image are unchanged, so only ROLLBACK calls for a backup. */
-    function gate(job: string, results: string, env: Record<string, string> = {}) {
-        const shell = step("backup/gate").with({
-            ...{ ROLLBACK: "verified", BACKUP_JOB: "safety", RESULTS_NAME: "results", BEFORE_CHANGE: "require" },
-            ...{ DESIRED_REPLICAS: "3", DESIRED_IMAGE: "any", ...env },
-        });
-        const { status, out } = shell.run(`${clock(1)}
-            exec 3>&1
-            event_emit() { echo "event $2"; }
-            event_report_status() { :; }
-            kube() {
-                case "$*" in
-                    *.image}) echo any ;;
-                    'get job'*) echo "uid ${job} sfalse" ;;
-                    'get configmap'*) printf '${results}\\n' ;;
-                    *'"suspend":false'*) echo resumes >&3 ;;
-                esac
-            }
-            main`);
-        return [status, ...out.filter((line) => line !== "sleep"), shell.file("verdict")];
-    }
-
-    it("always takes a backup", () => {
-        assert.deepEqual(gate("f c1", "proven s.db"), [
-            0,
-            "resumes",
-            "backup s.db is verified; the change can proceed",
-        ]);
-    });
-
-    it("lets the writes be stopped only once the backup's pod is ready", () => {
-        const ready = (running: string) => gate("f c", `running ${running}`, { ROLLBACK: "ready" })[0];
-        assert.deepEqual(["uid ready", "uid copy", "uid save", "other ready"].map(ready), [0, 0, 99, 99]);
-    });
-
-    it("fails with the bare reason and without an event, whatever backup.beforeChange is", () => {
-        assert.deepEqual(gate("f$slept c", "failed upload: denied\\nfailed-run uid", { BEFORE_CHANGE: "try" }), [
-            1,
-            "resumes",
-            "upload: denied",
-        ]);
-    });
-
-    it("does not take an earlier attempt's verified backup for that of a pod that failed", () => {
-        const results = "proven old.db\\nproven-run uid\\nfailed upload: denied\\nfailed-run uid";
-        assert.deepEqual(gate("f$slept c", results), [1, "resumes", "upload: denied"]);
-    });
-
-    it("does not skip the backup when the quorum is lost", () => {
-        assert.deepEqual(gate("f$slept c", "failed no-source: none\\nfailed-run uid"), [
-            1,
-            "resumes",
-            "no-source: none",
-        ]);
-    });
-});
-
 describe("member/writes.sh", () => {
     const OURS = "echo 'memberID:1 alarm:NOSPACE '";
 
     /** `list` is the code that answers `etcdctl alarm list`. */
     function writes(action: string, list: string, code = "") {
         const shell = new Shell(["member/writes"]).has("secrets/root-password/password", "secret");
-        const { status } = shell.run(`
+        const { status, out } = shell.has("data/default.etcd/member/snap/db").run(`
             timeout() { shift; "$@"; }
             sh() { [ "$*" = "$SCRIPTS_DIR/etcdctl.sh alarm list" ] && { ${list}; }; }
             wget() { cat >"$DATA_ROOT/login"; echo '{"header":{},"token":"t.1"}'; }
-            nc() { echo 'HTTP/1.0 200 OK'; { echo "$*"; cat; } >"$DATA_ROOT/request"; }
+            nc() {
+                printf '%s\\n' 'HTTP/1.0 200 OK' '{"header":{"revision":"41"},"hash":7}'
+                if [ -e "$DATA_ROOT/request" ]; then cat >"$DATA_ROOT/next"; else { echo "$*"; cat; } >"$DATA_ROOT/request"; fi
+            }
             ${code}
             main ${action}`);
-        return { status, request: shell.file("data/request"), login: shell.file("data/login") };
+        const next = shell.file("data/next")?.split(" ")[1];
+        return {
+            status,
+            request: shell.file("data/request"),
+            login: shell.file("data/login"),
+            ...(next && { next, out }),
+        };
     }
     function request(action: string, token = "t.1") {
         const body = JSON.stringify({ action, memberID: 1, alarm: "NOSPACE" });
@@ -429,8 +315,9 @@ describe("member/writes.sh", () => {
     }
     const login = '{"name":"root","password":"secret"}';
 
-    it("raises and disarms its alarm as root", () => {
-        assert.deepEqual(writes("stop", OURS), { status: 0, request: request("ACTIVATE"), login });
+    it("raises and disarms its alarm as root, and has etcd commit the last write", () => {
+        const committed = { next: "/v3/maintenance/hash", out: ["41"] };
+        assert.deepEqual(writes("stop", OURS), { status: 0, request: request("ACTIVATE"), login, ...committed });
         assert.deepEqual(writes("resume", ":"), { status: 0, request: request("DEACTIVATE"), login });
     });
 

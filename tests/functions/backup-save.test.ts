@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
-import { clock, FAILURE_HINT, SAVED, step } from "../support/shell/backup-step";
+import { FAILURE_HINT, SAVED, step } from "../support/shell/backup-step";
 
 const COMPLETE = Buffer.alloc(544, "x");
 
@@ -29,17 +29,14 @@ function runSave(sent?: Buffer, code = "") {
 
 describe("saving a snapshot", () => {
     it("records its facts for the later steps", () => {
-        const facts = ["source follower", "cluster a1", `pod ${SAVED.pod}`, "size 544", "revision 27", "keys 5"];
+        const facts = ["cluster a1", "source follower", `pod ${SAVED.pod}`, "size 544", "revision 27", "keys 5"];
         assert.deepEqual(runSave(COMPLETE), { status: 0, verdict: undefined, facts });
     });
 
-    it("for a rollback waits until the writes are stopped", () => {
-        const stopsAfter = (sleeps: number) =>
-            `SAFETY=yes ${clock(100)}
-            query_etcd() { if [ "$slept" -ge ${sleeps} ]; then echo 'memberID:1 alarm:NOSPACE '; else echo 'memberID:71 alarm:NOSPACE '; fi; }`;
-        assert.equal(runSave(COMPLETE, stopsAfter(2)).status, 0);
-        const verdict = `save: the rollback did not stop the writes within 300 s. ${FAILURE_HINT}`;
-        assert.deepEqual(runSave(COMPLETE, stopsAfter(5)), { status: 1, verdict, facts: [] });
+    it("asks no member for a rollback's safety copy, which is already there", () => {
+        const copied = `SAFETY_SOURCE=volume; source_await() { false; }; cp "$DATA_ROOT/sent" "$SNAPSHOT"`;
+        const facts = ["source volume", `pod ${SAVED.pod}`, "size 544", "revision 27", "keys 5"];
+        assert.deepEqual(runSave(COMPLETE, copied), { status: 0, verdict: undefined, facts });
     });
 
     it("fails when the member sends no snapshot", () => {
@@ -49,6 +46,6 @@ describe("saving a snapshot", () => {
 
     it("fails when the snapshot cannot be read", () => {
         const verdict = `save: the snapshot from follower cannot be read, and was not uploaded: Error: invalid database. ${FAILURE_HINT}`;
-        assert.deepEqual(runSave(Buffer.alloc(0)), { status: 1, verdict, facts: [] });
+        assert.deepEqual(runSave(Buffer.alloc(0)), { status: 1, verdict, facts: ["cluster a1"] });
     });
 });

@@ -23,8 +23,8 @@ function runVerify(code = "") {
         ${code}
         main`);
     const isVerified = shell.file("work/facts")!.endsWith(`proven ${SAVED.sha256}`);
-    const { file, hash } = JSON.parse(shell.file("work/manifest.json") ?? "{}") as { file?: string; hash?: number };
-    return { status, sleeps: out.length, verdict: shell.file("verdict"), isVerified, file, hash };
+    const { file, hash, agreed } = JSON.parse(shell.file("work/manifest.json") ?? "{}");
+    return { status, sleeps: out.length, verdict: shell.file("verdict"), isVerified, file, hash, agreed };
 }
 const verified = (sleeps = 0) => ({
     status: 0,
@@ -33,6 +33,7 @@ const verified = (sleeps = 0) => ({
     isVerified: true,
     file: `${STEM}.db`,
     hash: 77,
+    agreed: 2,
 });
 const refused = (why: string, sleeps = 0) => ({
     status: 1,
@@ -41,6 +42,7 @@ const refused = (why: string, sleeps = 0) => ({
     isVerified: false,
     file: undefined,
     hash: undefined,
+    agreed: undefined,
 });
 
 describe("verifying the restored etcd", () => {
@@ -135,4 +137,35 @@ describe("comparing a backup with the members", () => {
             refused("hash: the members belong to cluster b2, but the snapshot belongs to a1", 2),
         );
     });
+});
+
+describe("verifying a rollback's safety copy", () => {
+    /** The members reported hash 77 at revision 20, and stopped at 27. `atCompared` answers for revision 20. */
+    const verify = (atCompared: string, lastRevision = 27) =>
+        runVerify(`
+            printf '%s\\n' 'compared 20' 'compacted 5' 'hash 77' 'answered 3' 'agreed 3' 'last-revision ${lastRevision}' >>"$WORK_DIR/facts"
+            etcd_serving() { :; }
+            compare_read_revision() { REVISION=27 COMPACTED=5; }
+            compare_read_hash() { if [ "$2" = 20 ]; then ${atCompared}; else HASH=88 COMPACTED=5 NEWEST=27; fi; }`);
+    const verifiedBy = (agreed: number) => ({ ...verified(), hash: 88, agreed });
+
+    it("needs no live member, and records the hash at its own last revision", () =>
+        assert.deepEqual(verify("HASH=77 COMPACTED=5"), verifiedBy(3)));
+
+    it("claims no agreement after a compaction has made the hashes incomparable", () => {
+        assert.deepEqual(verify("HASH=99 COMPACTED=9"), verifiedBy(0));
+        assert.deepEqual(verify("CTL_ERROR='revision has been compacted'; return 1"), verifiedBy(0));
+    });
+
+    for (const [what, atCompared, lastRevision, why] of [
+        ["differs from the members", "HASH=78 COMPACTED=5", 27, /^hash: the copy differs/],
+        ["lacks the last write", "HASH=77 COMPACTED=5", 28, /^hash: the copy ends at revision 27/],
+        ["cannot be hashed", "CTL_ERROR=timeout; return 1", 27, /^restore: cannot read the hash/],
+    ] as const) {
+        it(`refuses a copy that ${what}`, () => {
+            const { isVerified, verdict } = verify(atCompared, lastRevision);
+            assert.equal(isVerified, false);
+            assert.match(verdict!, why);
+        });
+    }
 });

@@ -103,6 +103,7 @@ describe("the storage check", () => {
                         if [ $CLOCK -lt ${readableAt} ]; then KUBE_ERROR=unreachable; return 1; fi
                         if [ $CLOCK -lt $GONE_AT ]; then printf '${live}'; fi
                         ;;
+                    'get configmap '*) printf '%s' "\${SAFETY:-|}" ;;
                     *) case $* in *--dry-run=server) may_delete ;; *) delete "$@" ;; esac ;;
                 esac
             }
@@ -129,6 +130,15 @@ describe("the storage check", () => {
         assert.equal(result.emitted, `Warning Failed ${result.verdict}`);
         return result.seconds;
     }
+
+    it("keeps the volumes while one has a rollback's safety copy that is not saved", () => {
+        for (const SAFETY of ["n file|", "n store cluster=a1|earlier backup:b"]) {
+            const { status, changes, verdict } = check({}, { SAFETY });
+            assert.deepEqual([status, changes], [1, []]);
+            assert.match(verdict, /snapshot save \S+ --safety-copy/);
+        }
+        assert.equal(check({}, { SAFETY: "n store cluster=a1|n backup:b" }).status, 0);
+    });
 
     it("records the migration, and then deletes the StatefulSet without its pods", () => {
         for (const live of ["3 ", "3 1Gi@slow", "3 1Gi@fast+abcdef", "1 "]) {

@@ -159,7 +159,10 @@ describe("a volume from another namespace", () => {
     });
 
     it("belongs to this namespace once it has a new member or restored data", () => {
-        for (const call of ["disk_record_member a0", "cluster_state_read; restore_retire_old_data file"]) {
+        for (const call of [
+            "disk_record_member a0",
+            "REQUEST='0 n f'; cluster_state_read; restore_retire_old_data file",
+        ]) {
             const shell = from("original");
             shell.run(call);
             assert.equal(shell.file("data/namespace"), "default", call);

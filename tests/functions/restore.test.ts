@@ -152,6 +152,32 @@ describe("a restore", () => {
     };
     const deleteData = (shell: Shell) => fs.rmSync(path.join(shell.folder, "data/default.etcd"), { recursive: true });
 
+    describe("in a rollback", () => {
+        const rollback = [...requested, "safety-copy a store cluster=a1"];
+        const FULL = `df() { printf '%s\\n' header 'disk 100 100 0 100%'; }`;
+        const withOldData = (shell: Shell) =>
+            shell.has("data/default.etcd/member/snap/db", "old").has("data/set-aside/db", "earlier");
+        const kept = (shell: Shell) => shell.file("data/before-rollback-a/member/snap/db");
+
+        it("keeps the old database without its WAL, also where it has no space to quarantine it", () => {
+            const staged = `restore_to_staging() { mkdir "$DATA_ROOT/restored" && echo new >"$DATA_ROOT/restored/db"; }`;
+            const { shell, data, quarantined } = resume(withOldData, rollback, `${FULL}; ${staged}`);
+            assert.deepEqual([data, kept(shell), quarantined], ["new", "old", "earlier"]);
+            assert.ok(!fs.existsSync(path.join(shell.folder, "data/before-rollback-a/member/wal")));
+        });
+
+        it("continues after a kill that followed the move", () => {
+            const { shell, data } = resume((shell) => {
+                withOldData(shell).has("data/restored/db", "new");
+                fs.renameSync(`${shell.folder}/data/default.etcd`, `${shell.folder}/data/before-rollback-a`);
+            }, rollback);
+            assert.deepEqual([data, kept(shell), shell.file("data/member-id")], ["new", "old", undefined]);
+        });
+
+        it("keeps nothing for the record of another request", () =>
+            assert.equal(kept(resume(withOldData, [...requested, "safety-copy other store"]).shell), undefined));
+    });
+
     it("ends with the new data in place, the old data quarantined and no records of the previous generation", () => {
         const { shell, said, ...rest } = resume(
             (shell) => RECORDS.forEach((name) => shell.has(`data/${name}`)),

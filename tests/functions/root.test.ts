@@ -10,7 +10,7 @@ const run = (code: string) => new Shell(["member/start"]).run(`${named("root_tok
 describe("a request as root", () => {
     it("stays open until the answer begins, for a minute at most", () => {
         const countSleeps = (onSleep: string) =>
-            run(`${clock(20, onSleep)}\nroot_write_request method '{}' "$STATE_DIR/answer" token`).filter((line) =>
+            run(`${clock(20, onSleep)}\nroot_write_request method '{}' "$STATE_DIR/answer" token 60`).filter((line) =>
                 line.endsWith("sleep"),
             ).length;
         assert.deepEqual(['echo HTTP >"$STATE_DIR/answer"', ""].map(countSleeps), [1, 3]);

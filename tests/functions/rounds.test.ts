@@ -50,7 +50,7 @@ describe("a member with a leader", () => {
             `echo 'etcd_debugging_server_alarms{alarm_type="NOSPACE",server_id="${id}"} ${value}' >"$SCRATCH_DIR/metrics.$$"`;
         assert.deepEqual([alarm("1", 1), alarm("1", 0), alarm("a1", 1)].map(pollCount), [2, 1, 1]);
         const pause = (code: string) => new Shell(START).run(`${code}\nreconcile_idle_seconds`).out.join();
-        assert.deepEqual([alarm("1", 1), alarm("1", 0)].map(pause), ["2", "5"]);
+        assert.deepEqual([alarm("1", 1), alarm("1", 0)].map(pause), ["0.5", "5"]);
     });
 
     it("never polls less often because a member is missing", () => {

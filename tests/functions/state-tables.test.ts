@@ -43,6 +43,7 @@ function filesIn(directory: string, code: string): string[] {
             name
                 .replace(/\.\$\$$/, ".PID")
                 .replace(/^backup-.*/, "backup-NONCE.db")
+                .replace(/^before-rollback$/, "before-rollback-NONCE")
                 .replace(/^last-.*/, "last-NAME")
                 .replace(/^unready-.*/, "unready-UID")
                 .replace(/^peer-counts-.*/, "peer-counts-ORDINAL")
@@ -62,11 +63,11 @@ const linesWith = (code: string, pattern: RegExp) =>
         .join("\n");
 const withOrdinalAsN = (keys: string[]) => unique(keys.map((key) => key.replace(/-\$\w+$/, "-N")));
 
-/** The cluster-state keys that a script writes. Some callers of compare_and_set build their JSON in the variable `data`. */
+/** The cluster-state keys that a script writes. Some callers build their JSON in the variable `data`. */
 function keysWrittenBy(script: string): string[] {
     const code = codeOf(script);
     const single = captures(code, /\bcluster_state_(?:set|set_if_changed|ensure) "?([a-z][\w$-]*)/g);
-    const json = code.includes("cluster_state_compare_and_set ") ? linesWith(code, /compare_and_set |\bdata=/) : "";
+    const json = /cluster_state_(compare_and_set|patch) /.test(code) ? linesWith(code, /compare_and_set |\bdata=/) : "";
     const patched = captures(code, /\bcluster_state_patch "\{\\"data\\":(.*)/g).flatMap(jsonKeys);
     return withOrdinalAsN([...single, ...jsonKeys(json), ...patched]);
 }
@@ -163,7 +164,7 @@ describe("the names that outlive a release", () => {
             initialClusterSize kept kept-generation formation member-N formed root epoch-N repair downgrade storage-N v2-N
             recovery-begun recovered recovered-members recovery-refused recovery-hold
             rolled-out logins logins-recovered rollback empty-N storage-migration retained-volumes pvc-metadata lock revisions
-            revoked revoked-N restart rotated surveyed users-applied`,
+            revoked revoked-N restart rotated surveyed users-applied safety-copy safety-saved`,
         );
     });
 
@@ -179,7 +180,7 @@ describe("the names that outlive a release", () => {
             volumeFiles,
             `default.etcd identity inherited ordinal member-id cluster-id epoch held formation-nonce formed unlaunched joining repairs
             set-aside life unnoted newer-life recovering forced restoring incoming backup-NONCE.db restored.part restored write-proof namespace
-            snapshot.db`,
+            snapshot.db before-rollback-NONCE`,
         );
     });
 

@@ -1,4 +1,4 @@
-// A rollback stops client writes with member/writes.sh while it takes its safety backup.
+// A rollback stops client writes with member/writes.sh.
 import assert from "node:assert/strict";
 
 import { Backup } from "../support/shell/backup";

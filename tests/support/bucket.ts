@@ -2,6 +2,7 @@
 import { randomBytes } from "crypto";
 
 import type { EtcdBackup } from "../../components";
+import { must } from "../../tools/support/run";
 import { VERSITYGW } from "../../tools/toolchain/pins";
 import { kubectl, kubectlWith } from "./e2e/kubectl";
 import { waitFor } from "./shell/wait";
@@ -42,9 +43,30 @@ export class Bucket {
     }
 
     /** Sends all requests to a second server on the same files, which is read-only. */
-    async refuseWrites(): Promise<void> {
-        const patch = JSON.stringify({ spec: { ports: [{ port: PORT, targetPort: READ_ONLY_PORT }] } });
+    refuseWrites(): Promise<void> {
+        return this.routeTo(READ_ONLY_PORT);
+    }
+
+    acceptWrites(): Promise<void> {
+        return this.routeTo(PORT);
+    }
+
+    private async routeTo(targetPort: number): Promise<void> {
+        const patch = JSON.stringify({ spec: { ports: [{ port: PORT, targetPort }] } });
         await kubectl("--namespace", this.namespace, "patch", "service", "store", "--patch", patch);
+    }
+
+    /** Runs rclone on this machine, with the server as the remote `store`. */
+    rclone(...args: string[]): Promise<string> {
+        const env = {
+            PATH: process.env.PATH,
+            RCLONE_CONFIG_STORE_TYPE: "s3",
+            RCLONE_CONFIG_STORE_PROVIDER: "Other",
+            RCLONE_CONFIG_STORE_ENDPOINT: `http://store.${this.namespace}.svc.cluster.local:${PORT}`,
+            RCLONE_CONFIG_STORE_ACCESS_KEY_ID: this.keys.id,
+            RCLONE_CONFIG_STORE_SECRET_ACCESS_KEY: this.keys.secret,
+        };
+        return must(["rclone", "--config=", "--ignore-checksum", "--s3-no-check-bucket", ...args], { env });
     }
 
     async remove(): Promise<void> {

@@ -91,7 +91,6 @@ describe("EtcdCluster", () => {
                 "kubernetes:batch/v1:Job etcd-backup-volume",
                 "kubernetes:batch/v1:Job etcd-before-change",
                 "kubernetes:batch/v1:Job etcd-replay-template",
-                "kubernetes:batch/v1:Job etcd-safety-template",
                 "kubernetes:core/v1:ConfigMap etcd-backup",
                 `kubernetes:core/v1:ConfigMap etcd-scripts-${hashOf(bundle())}`,
                 "kubernetes:core/v1:ServiceAccount etcd-backup",

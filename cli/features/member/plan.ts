@@ -3,6 +3,7 @@ import { REFRESHING_UPDATE } from "../../../components/etcd-cluster/for-cli";
 import { byQuorum, cannotSee, quorumSurvives, quorumSurvivesForNow } from "../../cluster/evidence";
 import { wrongMembers } from "../../cluster/hashes";
 import { refusal, refuseIfBusy } from "../../cluster/refusals";
+import { hasSafetyCopy, saveSafetyCopyCommand } from "../../cluster/safety-copies";
 import { hasAlarm, memberAt, type View } from "../../cluster/view";
 import { volumeDeletion } from "../../cluster/wait";
 import { Refusal } from "../../terminal/errors";
@@ -28,6 +29,11 @@ export function planReplacement(view: View, ordinal: number): Plan {
         text: [
             `This deletes the pod ${name} and its PVC, and with it this member's copy of the data and any quarantined data.`,
             "The other members have a quorum, and the new member copies the data from them.",
+            ...(hasSafetyCopy(member)
+                ? [
+                      `The volume also has the only copy of the data from before a rollback. To keep that, first run: ${saveSafetyCopyCommand(view.cluster)}`,
+                  ]
+                : []),
             ...(isSafe
                 ? []
                 : [
@@ -35,7 +41,7 @@ export function planReplacement(view: View, ordinal: number): Plan {
                   ]),
         ],
         steps: [volumeDeletion(member)],
-        risks: isSafe ? [] : ["outage"],
+        risks: [...(isSafe ? [] : ["outage" as const]), ...(hasSafetyCopy(member) ? ["data-loss" as const] : [])],
     };
 }
 

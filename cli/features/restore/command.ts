@@ -10,7 +10,7 @@ export function addRestore(program: Command): void {
         add(
             program,
             "restore",
-            "Replaces all data, after it has tested the source and shown its plan. The source is a snapshot file, backup:latest, backup:TIME or backup:NAME. After a loss it needs none, and takes the newest point. A cluster that serves gets a safety copy first.",
+            "Replaces all data, after it has tested the source and shown its plan. The source is a snapshot file, backup:latest, backup:TIME or backup:NAME. After a loss it needs none, and takes the newest point. A cluster that serves keeps a safety copy of its data.",
             [
                 "restore",
                 "restore snapshot.db",

@@ -1,6 +1,7 @@
 /** The plan of `restore`. The Job has checked the source; this checks the cluster. */
 import type { PreparedRestore } from "../../../components/etcd-cluster/for-cli";
-import { describeRequest, findPendingRequest, findRestoreJob } from "../../cluster/recovery-request";
+import { describeRequest, findPendingRequest, findRequest, findRestoreJob } from "../../cluster/recovery-request";
+import { isSafetyCopyUnsaved } from "../../cluster/safety-copies";
 import {
     findObject,
     hasAlarm,
@@ -65,7 +66,8 @@ export function refuseIfRestoring(view: View): void {
     if (pulumis && !jobEndCondition(pulumis)) {
         throw new Refusal(`pulumi up has started a restore, in Job ${restore}. Wait for it, or delete that Job.`);
     }
-    const pending = findPendingRequest(view);
+    const last = findRequest(view);
+    const pending = last && isSafetyCopyUnsaved(view, last) ? last : findPendingRequest(view);
     const job = pending && findRestoreJob(view, pending);
     if (job?.spec?.suspend === false && !jobEndCondition(job)) {
         const cancel = cluster.kubectlCommand(`patch job ${restoreNow} -p ${quoted('{"spec":{"suspend":true}}')}`);
@@ -151,11 +153,11 @@ export function planRestore(
 
 function describeStop({ safety }: PreparedRestore, file: string): string {
     const kept = {
-        store: "a safety backup is taken",
-        file: `the current data is saved to ${file}, unencrypted`,
-        none: "it is checked that there is still no key",
+        store: "Its current data then becomes a safety backup.",
+        file: `Its current data is then saved to ${file}, unencrypted.`,
+        none: "That happens only if it still has no key.",
     };
-    return `The cluster is serving. Client writes are stopped, ${kept[safety]}, and then all members restart.`;
+    return `The cluster is serving. Client writes are stopped, and all members restart. ${kept[safety]}`;
 }
 
 /** A running member, by preference one with an empty volume. A pod that cannot run must get a new volume first. */

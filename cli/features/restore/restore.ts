@@ -10,8 +10,8 @@ import { memberAt, quotaBytes, readView, type Member, type View } from "../../cl
 import { awaitSuccessor, deleteVolume } from "../../cluster/wait";
 import { hasBackups } from "../../diagnosis/templates";
 import { follow, resume } from "../../recovery/follow";
-import { awaitsCleanup, resumable, type RecoveryOptions } from "../../recovery/plan";
-import { attending, createSafetyJob, deleteRestoreJob, startRestoreJob } from "../../recovery/restore-job";
+import { awaitsCleanup, hasQuorum, resumable, type RecoveryOptions } from "../../recovery/plan";
+import { attending, deleteRestoreJob, startRestoreJob } from "../../recovery/restore-job";
 import { refuseUnlessWritable } from "../../recovery/safety-copy";
 import { afterFirstChange, Refusal, UsageError } from "../../terminal/errors";
 import { log } from "../../terminal/output";
@@ -62,8 +62,10 @@ async function restoreAll(cluster: Cluster, options: RestoreOptions, given?: str
     try {
         await disrupt(cluster, "restore", (current) => {
             refuseIfRestoring(current);
+            // A file needs the store only for the safety backup.
+            const usesStore = !source.isFile || (hasBackups(current) && hasQuorum(current));
             return () =>
-                startRestoreJob(current, source.isFile ? restoreTemplate : replayTemplate, {
+                startRestoreJob(current, usesStore ? replayTemplate : restoreTemplate, {
                     RECOVERY: request,
                     SOURCE: source.variable,
                     SOURCE_USERS: options.users ? "yes" : "no",
@@ -125,16 +127,9 @@ async function confirmAndApply(
         const remaining = plan.target.report ? plan : await renewVolume(cluster, plan, planFor);
         await disrupt(cluster, "restore", (current) => {
             refuseIfChanged(remaining, planFor(current));
-            return async () => {
-                if (request.safety === "store") {
-                    await createSafetyJob(current, request);
-                }
-                await createRequest(current, request);
-            };
+            return () => createRequest(current, request);
         }).catch(afterFirstChange(remaining !== plan));
-        log(
-            `- requested. Ctrl-C does not stop the restore${request.safety === "file" ? ", once the safety copy is saved" : ""}.`,
-        );
+        log("- requested. Ctrl-C does not stop the restore.");
         return follow(cluster, request, remaining);
     };
     return carryOut(cluster, options, plan, apply, { source: prepared });

@@ -7,13 +7,17 @@ import { UPLOADED } from "../../../components/etcd-cluster/for-cli";
 import { upload } from "../../backups/snapshot-file";
 import { BARE_DATABASE, openSnapshot } from "../../backups/snapshot-forms";
 import type { Cluster } from "../../cluster/cluster";
+import { hasSafetyCopy } from "../../cluster/safety-copies";
 import { memberAt, readView } from "../../cluster/view";
 import { add, memberOption } from "../../command-line";
-import { EXIT } from "../../terminal/errors";
+import { saveSafetyCopy, throwIfSafetyCopyIsLost } from "../../recovery/safety-copy";
+import { refuseToReplace, type OverwriteOptions } from "../../support/local-file";
+import { EXIT, Refusal } from "../../terminal/errors";
 import { print, log, type OutputOptions } from "../../terminal/output";
-import { saveSnapshot } from "./save";
+import { printSaved, saveSnapshot } from "./save";
 
 type Options = OutputOptions & { member?: number };
+type SaveOptions = Options & OverwriteOptions & { safetyCopy?: boolean };
 
 export function addSnapshot(program: Command): void {
     const snapshot = program.command("snapshot").description("Saves or uploads a snapshot file");
@@ -22,10 +26,15 @@ export function addSnapshot(program: Command): void {
         "save",
         "Saves a snapshot to a local file, and checks its hash. It needs a quorum, unless the volume comes from another namespace.",
         ["snapshot save snapshot.db", "snapshot save nightly.db --overwrite"],
-        saveSnapshot,
+        (cluster, options: SaveOptions, file: string) =>
+            (options.safetyCopy ? moveSafetyCopy : saveSnapshot)(cluster, options, file),
     )
         .addOption(memberOption("a follower"))
         .option("--overwrite", "replace the file if it exists, once the new snapshot is complete")
+        .option(
+            "--safety-copy",
+            "instead, save the data that a rollback has left on a member's volume, and delete it there",
+        )
         .argument("<file>");
     add(
         snapshot,
@@ -36,6 +45,20 @@ export function addSnapshot(program: Command): void {
     )
         .addOption(memberOption("member 0"))
         .argument("<file>");
+}
+
+async function moveSafetyCopy(cluster: Cluster, options: SaveOptions, file: string): Promise<number> {
+    refuseToReplace(file, options);
+    const view = await readView(cluster);
+    const members = options.member === undefined ? view.members : [memberAt(view, options.member)];
+    const member = members.find(hasSafetyCopy);
+    if (!member) {
+        await throwIfSafetyCopyIsLost(view);
+        throw new Refusal("no member that answers has a safety copy on its volume.", cluster.command("doctor"));
+    }
+    const saved = await saveSafetyCopy(view, member, member.report!.safetyCopies![0]!, file);
+    printSaved(options, file, saved);
+    return EXIT.ok;
 }
 
 async function uploadSnapshot(cluster: Cluster, options: Options, file: string): Promise<number> {

@@ -1,11 +1,10 @@
 /** `snapshot save`. It must work with pods of any contract version, so it sends its own scripts. */
 import * as fs from "fs";
 import type { Writable } from "stream";
-import { pipeline } from "stream/promises";
 
 import { METRICS_PORT } from "../../../components/etcd-cluster/for-cli";
 import { receiveSnapshot, SNAPSHOT_WRITING } from "../../../etcd-client/snapshot-stream";
-import { awaitTransfer, checkSnapshot, reportingProgress } from "../../backups/snapshot-file";
+import { checkSnapshot, receiveFile, reportingProgress, type Snapshot } from "../../backups/snapshot-file";
 import { execArguments, type Cluster } from "../../cluster/cluster";
 import { withEtcd, type Access } from "../../cluster/connection";
 import { succeeding } from "../../cluster/kubectl";
@@ -60,29 +59,28 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
     );
     return removingAfterwards(part, async () => {
         await download(part, dbBytes, (output) =>
-            isCopy ? copyDatabase(access, output) : withEtcd(access, (etcd) => receiveSnapshot(etcd, output)),
+            isCopy
+                ? receiveFile(cluster, execArguments(name, ["-c", COPY]), output)
+                : withEtcd(access, (etcd) => receiveSnapshot(etcd, output)),
         ).catch((error: Error) => {
             throw new Error(`cannot copy a snapshot from ${name} to ${part}: ${error.message}. Run the command again.`);
         });
         const saved = await checkSnapshot(part);
         refuseToReplace(file, options);
         fs.renameSync(part, file);
-        print(options, { file, ...saved }, `saved ${file}: ${formatSize(saved.size)}, SHA-256 ${saved.sha256}`);
+        printSaved(options, file, saved);
         return EXIT.ok;
     });
 }
+
+export const printSaved = (options: OutputOptions, file: string, saved: Snapshot): void =>
+    print(options, { file, ...saved }, `saved ${file}: ${formatSize(saved.size)}, SHA-256 ${saved.sha256}`);
 
 async function download(file: string, bytes: number, receive: (output: Writable) => Promise<void>): Promise<void> {
     const fd = fs.openSync(file, "wx", SNAPSHOT_WRITING.mode);
     const output = fs.createWriteStream(file, { ...SNAPSHOT_WRITING, fd, flush: true });
     const progress = (): string => `${formatSize(output.bytesWritten)} of ${formatSize(bytes)}`;
     await reportingProgress(progress, receive(output));
-}
-
-/** kubectl ignores a failed write, as on a full disk, so this process writes the file. */
-async function copyDatabase({ cluster, pod }: Access, output: Writable): Promise<void> {
-    const child = cluster.kubectl.start(execArguments(pod, ["-c", COPY]), ["ignore", "pipe", "pipe"]);
-    await Promise.all([pipeline(child.stdout!, output), awaitTransfer(child)]).finally(() => child.kill());
 }
 
 /** Prefers a follower, to spare the leader. */

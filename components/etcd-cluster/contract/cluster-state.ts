@@ -40,8 +40,15 @@ interface RecoveryState {
     "recovery-refused"?: RecoveryRequest;
     /** `REQUEST: REASON`, or empty: why the request is blocked. The rollout and restore Jobs report it. */
     "recovery-hold"?: string;
-    /** The user confirmed this restore of a serving cluster, and its safety backup exists. Members stop without a veto period. */
+    /** The user confirmed this restore of a serving cluster, and client writes are stopped. Members stop without a veto period. */
     rollback?: RecoveryRequest;
+    /**
+     * `NONCE file`, or `NONCE store KEY=VALUE ...`: the member of that request keeps the data that it replaces, until that is saved there.
+     * The values are what the members reported before they stopped; see scripts/backup/lib/safety.sh.
+     */
+    "safety-copy"?: string;
+    /** `NONCE WHERE`: that data is now in `backup:NAME` or in a local `file`, or was `lost` with its volume. */
+    "safety-saved"?: string;
     /** The volume was empty while this request was pending. If all are, there is no veto period. */
     [key: `empty-${number}`]: RecoveryRequest | undefined;
     /** Whether the revisions have reached 10^14, which decides where those of a restore begin. `low` is recorded only after a restore. */

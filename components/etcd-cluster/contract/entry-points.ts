@@ -10,6 +10,8 @@ export interface EntryPoints {
     membership: [];
     upload: UploadStep;
     credentials: CredentialsStep;
+    /** `send` prints the data that the rollback with this nonce has replaced, as a snapshot. */
+    "safety-copy": [step: "send" | "delete", nonce: string];
 }
 
 type UploadStep =

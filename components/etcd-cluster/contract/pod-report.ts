@@ -23,6 +23,8 @@ export interface PodReport extends EtcdReport {
     /** The cluster ID and the recovery generation that the volume records. */
     clusterId?: string;
     generation?: string;
+    /** The nonces of the rollbacks whose replaced data is still on the volume. */
+    safetyCopies?: string[];
     freeBytes: number;
     /** The counters of the current etcd process over the last minutes, oldest first. */
     samples?: Sample[];
@@ -80,6 +82,7 @@ export function parseReport(record: string): PodReport | undefined {
         isJoining: text("isJoining") === "yes",
         clusterId: text("clusterId"),
         generation: text("generation"),
+        safetyCopies: text("safetyCopies")?.split("\n"),
         freeBytes: number("freeBytes"),
         samples: text("samples")?.split("\n").map(parseSample),
         ...parseEtcdReport(record),

@@ -8,9 +8,9 @@ export const RESTORE_CONTAINER = "place";
 
 /**
  * `status` prints a `RestoreStatus`, and shows the Job that the command still runs. `receive` takes the snapshot file from standard
- * input. `saved` reports that the safety copy is on the user's disk.
+ * input.
  */
-export type RestoreStep = "status" | "receive" | "saved";
+export type RestoreStep = "status" | "receive";
 
 /** The shell's arguments for a step. */
 export const restoreScript = (request: string, step: RestoreStep): string[] => [
@@ -56,7 +56,7 @@ export interface PreparedRestore extends Amount {
 
 export interface RestoreStatus {
     /** What the Job waits for from the command. */
-    needs: "nothing" | "file" | "confirmation" | "presence" | "safety-copy";
+    needs: "nothing" | "file" | "confirmation";
     /** What it does meanwhile, for people to read. */
     doing?: string;
     prepared?: PreparedRestore;

@@ -102,7 +102,7 @@ describe("etcd-cluster doctor", function () {
             "configmap/NAME-recovery",
             "configmap/NAME-recovery-command",
             "job/NAME-restore-template",
-            "job/NAME-safety-template",
+            "job/NAME-replay-template",
         ];
         const actions = [
             ...["configmaps", "jobs", "rolebindings"].map((kind) => ["create", kind]),

@@ -7,7 +7,9 @@ import { CHECKOUT } from "../../../tools/support/paths";
 import { secretOf } from "../../support/e2e/application-secret";
 import { cliOk, exits, killedWhen } from "../../support/e2e/cli";
 import { killContainer } from "../../support/e2e/faults";
+import { kubectlWith } from "../../support/e2e/kubectl";
 import { EtcdStack } from "../../support/e2e/stack";
+import { policy } from "../../support/e2e/strict-namespace";
 import { waitFor } from "../../support/shell/wait";
 
 /** A snapshot of etcd 3.5 with the key app/kept and the user app; see tests/support/fixtures/etcd-3.5.sh. */
@@ -27,7 +29,7 @@ describe("a stack without backups", function () {
     async function assertNothingIsLeft(): Promise<void> {
         assert.doesNotMatch(await stack.kubectl("get", "jobs,rolebindings,pods", "-o", "name"), /restore-now/);
         const list = ["exec", `${stack.name}-0`, "-c", "etcd", "--", "/toolbox/ls", "/var/run/etcd"];
-        assert.doesNotMatch(await stack.kubectl(...list), /\.db|incoming/);
+        assert.doesNotMatch(await stack.kubectl(...list), /\.db|incoming|before-rollback/);
     }
 
     before(async () => {
@@ -92,7 +94,7 @@ describe("a stack without backups", function () {
     const MOMENTS: Record<string, () => Promise<unknown>> = {
         "the Job starts": () => stack.kubectl("get", "job", `${stack.name}-restore-now`),
         "the data is tested": async () => /^downloaded/m.test(await facts()),
-        "writes are stopped": async () => /NOSPACE/.test(await cliOk(stack, "etcdctl -- alarm list")),
+        "writes are stopped": async () => /^last-revision/m.test(await facts()),
         "the member restores": () => state("recovery-begun"),
     };
     for (const [moment, hasCome] of Object.entries(MOMENTS)) {
@@ -106,33 +108,37 @@ describe("a stack without backups", function () {
     }
 
     /** Starts a restore, and kills the Job's pod without a chance to clean up. */
-    async function killingPodWhen(hasCome: () => Promise<unknown>, code: number, setup = ":"): Promise<string> {
+    async function killingPodWhen(hasCome: () => Promise<unknown>, code: number): Promise<string> {
         await put("state", "later");
         const field = 'jsonpath={..containerStatuses[?(@.name=="place")].containerID}';
         const kill = async () => {
             await waitFor("the moment to kill", hasCome, { limit: 600 });
             const id = await stack.kubectl("get", "pods", "-l", `job-name=${stack.name}-restore-now`, "-o", field);
             killContainer(id.replace(/^.*\/\//, ""));
-            fs.writeFileSync(path.join(directory, "killed"), "");
         };
-        const line = `${setup} && etcd-cluster -n ${stack.namespace} restore snapshot.db`;
-        return (await Promise.all([run(line, code), kill()]))[0];
+        return (await Promise.all([run("etcd-cluster restore snapshot.db", code), kill()]))[0];
     }
 
     it("keeps its data and takes writes again if the Job is killed while writes are stopped", async () => {
-        // A small safety copy is saved before the test could notice the alarm, so its download waits for the kill.
-        const slowKubectl = `#!/bin/sh
-            case $* in *port-forward*) until [ -e killed ]; do sleep 1; done ;; esac
-            PATH=\${PATH#*:} exec kubectl "$@"`;
-        fs.writeFileSync(path.join(directory, "kubectl"), slowKubectl, { mode: 0o755 });
-        const text = await killingPodWhen(MOMENTS["writes are stopped"]!, 1, 'export PATH="$PWD:$PATH"');
+        // Writes stop only for a moment, so the Job's next step is refused until it is killed.
+        const rules = [{ apiGroups: [""], apiVersions: ["v1"], resources: ["configmaps"], operations: ["UPDATE"] }];
+        const isSame = "object.?data.?rollback == oldObject.?data.?rollback";
+        const items = policy(stack.namespace, { "kubernetes.io/metadata.name": stack.namespace }, rules, [
+            [isSame, "held"],
+        ]);
+        const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });
+        await kubectlWith(list, "apply", "-f", "-");
+        const text = await killingPodWhen(MOMENTS["writes are stopped"]!, 1).finally(() =>
+            kubectlWith(list, "delete", "-f", "-"),
+        );
         assert.match(text, /not restored/);
         assert.equal(await get("state"), "later");
         await put("state", "writable");
     });
 
     it("still checks the logins if the Job is killed while the member restores", async () => {
-        await killingPodWhen(() => state("recovery-begun"), 0);
+        const earlier = await state("rollback");
+        await killingPodWhen(async () => (await state("rollback")) !== earlier, 0);
         assert.deepEqual([await get("state"), await state("logins-recovered")], ["saved", await state("recovered")]);
         await assertNothingIsLeft();
     });

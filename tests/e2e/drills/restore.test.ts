@@ -34,7 +34,11 @@ describe("a restore", () => {
                 const told = ["get", "events", "--field-selector=reason=Restoring,type=Warning", "-o", "yaml"];
                 assert.match(await stack.kubectl(...told), /restoring backup:\d{8}T\d{6}Z-/);
                 const exec = ["exec", `${stack.name}-0`, "-c", "etcd", "--", "/toolbox/ls", "/var/run/etcd"];
-                assert.doesNotMatch(await stack.kubectl(...exec), /backup-/, "the file was not deleted");
+                assert.doesNotMatch(
+                    await stack.kubectl(...exec),
+                    /backup-|before-rollback/,
+                    "the file was not deleted",
+                );
                 const log = await stack.kubectl("logs", `job/${stack.name}-restore`, "--all-containers");
                 for (const text of [log, await stack.exported()]) {
                     assert.ok(!text.includes(bucket.keys.secret), "the store's secret key leaked");
@@ -101,7 +105,7 @@ async function rollsBack(stack: EtcdStack, view: EtcdView, hash: string): Promis
     assert.equal((await writer.lost(view.endpoint)).length, writer.acknowledged.size);
 
     // The same confirmation does not work for another request.
-    const [, safety] = /data before the rollback is kept: backup \S+\/([^/.]+)\.db/.exec(output) ?? assert.fail(output);
+    const [, safety] = /data before the rollback is kept: backup:([\w-]+)/.exec(output) ?? assert.fail(output);
     await stack.configure({ recoverSnapshot: `backup:${first.split("@")[0]}` });
     const again = await stack.up();
     assert.equal(again.ok, false, again.text);

@@ -3,7 +3,7 @@ import type { EtcdClusterArgs } from "../../../components";
 
 export const BACKUP_NAME = "20261127T030000Z-48211-0b2c0000-0000-4000-8000-000000000000";
 
-/** With `backup`, these arguments register the restore Job and the safety backup. */
+/** With `backup`, these arguments register the restore Job of a rollback. */
 export const ROLLBACK = {
     recoverFrom: 1,
     recoverSnapshot: "backup:latest",

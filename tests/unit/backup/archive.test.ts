@@ -51,7 +51,7 @@ describe("continuous backups", () => {
                 );
         assert.deepEqual(secretsIn("etcd-archiver"), ["archive root-password", "courier store backup-key account"]);
         assert.deepEqual(secretsIn("etcd-restore"), [
-            "replay",
+            "replay root-password",
             "courier store backup-key",
             "prepare-backup root-password",
             "place account",

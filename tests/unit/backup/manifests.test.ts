@@ -35,7 +35,7 @@ describe("the restore Job", () => {
     const job = restoreJob(options, "token", "2 nonce file") as any;
     const { spec } = job.spec.template;
 
-    it("gives the store's credentials, the root password and the API token to three different containers", () => {
+    it("gives the store's credentials, the root password and the API token to different containers", () => {
         assert.equal(spec.automountServiceAccountToken, false);
         const mounting = (volume: string) =>
             [...spec.initContainers, ...spec.containers]
@@ -43,7 +43,7 @@ describe("the restore Job", () => {
                 .map(({ name }) => name);
         assert.deepEqual(["store", "root-password", "account"].map(mounting), [
             ["courier"],
-            ["prepare-backup"],
+            ["replay", "prepare-backup"],
             ["place"],
         ]);
     });

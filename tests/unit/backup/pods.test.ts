@@ -25,8 +25,6 @@ const STORE_PODS = [
     "before-change",
     "replay-template",
     "restore",
-    "safety-backup",
-    "safety-template",
 ];
 
 const mapValues = <T>(object: Record<string, any>, change: (value: any) => T) =>
@@ -131,14 +129,12 @@ describe("the Roles of backup pods", () => {
         assert.deepEqual(await patches({ ...KEYS, beforeChange: "off" }), [...always]);
     });
 
-    it("let a restore start a safety backup only with confirmRollback", async () => {
-        const always = ["configmaps/db-formation", "jobs/db-restore", "persistentvolumeclaims/datadir-db-1"];
-        const unconfirmed = await stack(KEYS, { confirmRollback: undefined });
-        assert.deepEqual(unconfirmed.patches("restore"), always);
-        assert.equal(unconfirmed.pods["safety-backup"], undefined);
-        const more = ["configmaps/db-backup", "jobs/db-safety-backup"];
-        assert.deepEqual((await stack(KEYS)).patches("restore"), [...always, ...more].sort());
-    });
+    it("let a restore patch no other Job, and not the backup results", async () =>
+        assert.deepEqual((await stack(KEYS)).patches("restore"), [
+            "configmaps/db-formation",
+            "jobs/db-restore",
+            "persistentvolumeclaims/datadir-db-1",
+        ]));
 
     it("give no access to Secrets, and name every object except events and revisions", async () => {
         const roles = (await stack(VOLUME)).inputs("Role");
@@ -169,14 +165,12 @@ describe("the volumes of backup pods", () => {
         assert.deepEqual(secrets, {
             backup,
             "before-change": backup,
-            "safety-backup": backup,
-            "safety-template": backup,
             "restore-template": { "prepare-backup": etcd },
-            "replay-template": { courier: store, "prepare-backup": etcd },
+            "replay-template": { replay: etcd, courier: store, "prepare-backup": etcd },
             "backup-check": { "check-store": store },
             "backup-list": { courier: store },
             "backup-survey": { courier: store },
-            restore: { courier: store, "prepare-backup": etcd },
+            restore: { replay: etcd, courier: store, "prepare-backup": etcd },
             "backup-gate": {},
             "backup-metrics": {},
         });
@@ -236,14 +230,6 @@ describe("the volumes of backup pods", () => {
         assert.deepEqual(platform.podsWith(hasFsGroup), []);
         assert.equal(platform.pods["backup-volume"], undefined);
     });
-
-    it("bring the safety backup to the restore pod's node only with backup.volume", async () => {
-        const affinity = async (store: Store) => (await stack(store)).pods["safety-backup"].spec.affinity;
-        assert.deepEqual((await affinity(VOLUME)).podAffinity.requiredDuringSchedulingIgnoredDuringExecution, [
-            { labelSelector: { matchLabels: { "job-name": "db-restore" } }, topologyKey: "kubernetes.io/hostname" },
-        ]);
-        assert.equal(await affinity(KEYS), undefined);
-    });
 });
 
 describe("the ephemeral storage of backup pods", () => {
@@ -262,8 +248,6 @@ describe("the ephemeral storage of backup pods", () => {
             "replay-template prepare-backup",
             "restore prepare-backup",
             "restore-template prepare-backup",
-            "safety-backup save",
-            "safety-template save",
         ].map((at) => `${at} ${size}`);
 
     it("is requested once per pod that holds a snapshot: twice the quota plus 256Mi", async () => {
@@ -288,19 +272,21 @@ describe("the ephemeral storage of backup pods", () => {
 });
 
 describe("a confirmed rollback", () => {
-    it("passes the confirmation to place.sh, and has a suspended safety backup that deletes nothing", async () => {
-        const { pods, inputs } = await stack(KEYS);
-        const [replay, , prepare, place] = pods.restore.spec.containers.map(variablesOf);
+    it("passes the confirmation to place.sh, and lets the pod take the safety backup", async () => {
+        const [replay, , prepare, place] = (await stack(KEYS)).pods.restore.spec.containers.map(variablesOf);
         assert.deepEqual([replay.SOURCE, prepare.DESIRED_VERSION], ["backup:latest", "3.6.16"]);
         assert.deepEqual(
-            [place.CONFIRMATION, place.SAFETY_JOB, place.SAFETY_RESULTS],
-            [ROLLBACK.confirmRollback, "db-safety-backup", "db-backup"],
+            [place.CONFIRMATION, place.SAFETY_STORE, place.SAFETY_RESULTS, replay.SAFETY_STORE, replay.STACK],
+            [ROLLBACK.confirmRollback, "yes", "db-backup", "yes", "etcd/test"],
         );
-        assert.equal(inputs("Job")["safety-backup"].spec.suspend, true);
-        const publish = (pod: string) => variablesOf(pods[pod].spec.containers[0]);
-        assert.deepEqual([publish("backup").RETENTION, publish("safety-backup").RETENTION], ["job", "bucket"]);
-        assert.equal(publish("safety-backup").REASON, `before a rollback to ${ROLLBACK.confirmRollback}`);
-        assert.equal(publish("safety-backup").STACK, "etcd/test");
+    });
+
+    it("gives the restore of a file the store only once it is confirmed", async () => {
+        const hasCourier = async (confirmRollback?: string) => {
+            const { pods } = await stack(KEYS, { recoverSnapshot: "snapshot.db", confirmRollback });
+            return containersOf(pods.restore).some(({ name }) => name === "courier");
+        };
+        assert.deepEqual([await hasCourier(), await hasCourier(ROLLBACK.confirmRollback)], [false, true]);
     });
 });
 
@@ -322,15 +308,7 @@ describe("the order of backup resources", () => {
     }
 
     /** What a rollout that refuses to start empty must leave, and the restore that it follows. */
-    const BEFORE_ROLLOUT = [
-        "backup-list",
-        "backup-survey",
-        "replay-template",
-        "restore",
-        "restore-template",
-        "safety-backup",
-        "safety-template",
-    ];
+    const BEFORE_ROLLOUT = ["backup-list", "backup-survey", "replay-template", "restore", "restore-template"];
     const rollout = [...BEFORE_ROLLOUT, "rollout"].sort();
 
     it("checks the store after the rollout, and changes the CronJobs only after those", async () => {

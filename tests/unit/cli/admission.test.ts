@@ -10,7 +10,7 @@ import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
 import { createRequest, type Request } from "../../../cli/cluster/recovery-request";
 import type { View } from "../../../cli/cluster/view";
-import { createSafetyJob, startRestoreJob } from "../../../cli/recovery/restore-job";
+import { startRestoreJob } from "../../../cli/recovery/restore-job";
 import { member, view } from "../../support/unit/cli-view";
 import { registerCluster } from "../../support/unit/component";
 
@@ -54,7 +54,6 @@ describe("an object that the command creates", () => {
         const request = { request: "0 nonce", backup: "latest", confirmation: "confirmed" } as Request;
         await createRequest(reading, request);
         await startRestoreJob(reading, "db-replay-template", { RECOVERY: "0 nonce", SOURCE: "", SOURCE_USERS: "no" });
-        await createSafetyJob({ ...reading, objects: [...reading.objects, created[1]!] }, request);
         await (await startReader(reading.cluster)).stop();
         await createNamespace(reading.cluster, SETTINGS);
         assert.deepEqual(
@@ -62,7 +61,7 @@ describe("an object that the command creates", () => {
             [
                 ["ConfigMap", "team", OWNER],
                 ["Job", "team", { ...OWNER, "etcd-cluster/request": "0 nonce" }],
-                ...["ServiceAccount", "RoleBinding", "Job", "Job", "Namespace"].map((kind) => [kind, "team", OWNER]),
+                ...["ServiceAccount", "RoleBinding", "Job", "Namespace"].map((kind) => [kind, "team", OWNER]),
             ],
         );
     });

@@ -326,11 +326,18 @@ describe("a member that stays down", () => {
 });
 
 describe("the doctor", () => {
+    it("has a safety copy saved that no restore Job is backing up", () => {
+        const members = [member(0, { safetyCopies: ["n"] })];
+        assert.match(first(supported(members)).next, /^etcd-cluster snapshot save \S+\.db --safety-copy/);
+        const objects = [{ kind: "Job", metadata: { name: "db-restore-now" } }];
+        assert.equal(first(supported(members, { objects })), undefined);
+    });
+
     it("names the templates that a sweep of unfinished Jobs has deleted, as a restore does", () => {
         const objects = ["ConfigMap", "CronJob"].map((kind) => ({ kind, metadata: { name: "db-backup" } }));
         const swept = supported([member(0)], { objects });
         const { problem, next } = first(swept);
-        assert.match(problem, /do not exist: db-backup-list, db-safety-template\.$/);
+        assert.match(problem, /do not exist: db-backup-list\.$/);
         assert.match(next, /^pulumi up --refresh/);
         assert.throws(() => checkRestore(swept, { given: "backup:latest", isFile: false }, {}), { why: problem, next });
         assert.equal(first(supported([reporting("wait-quorum", 0)], { objects })).next, next);

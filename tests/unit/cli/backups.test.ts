@@ -95,7 +95,7 @@ describe("after a rollback", () => {
 describe("an archiver that does not run", () => {
     async function findingWith(deployment: () => Promise<object>) {
         const spec = { template: { spec: { containers: [{ env: [{ name: "KEEP_BASES" }] }] } } };
-        const objects = [{ kind: "Job", metadata: { name: cluster.names.safetyTemplate }, spec }];
+        const objects = [{ kind: "Job", metadata: { name: cluster.names.replayTemplate }, spec }];
         const reading = view([member(0)], {
             objects,
             cluster: Object.assign(Object.create(cluster), { get: deployment }),

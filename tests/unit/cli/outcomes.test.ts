@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import * as fs from "fs";
 
-import type { KubernetesObject, V1PodTemplateSpec } from "@kubernetes/client-node";
+import type { V1PodTemplateSpec } from "@kubernetes/client-node";
 
 import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl, Outcome } from "../../../cli/cluster/kubectl";
@@ -108,36 +108,37 @@ describe("a pod on an older revision", () => {
 
 describe("a finished restore", () => {
     const SAFETY = "20261127T030000Z-42-0a1b2c3d-0000-0000-0000-0a1b2c3d4e5f";
-    const job: KubernetesObject = { kind: "Job", metadata: { name: "db-safety-now", uid: "safety" } };
 
-    function finish(run: string, more: Partial<Request> = { safety: "store" }): Promise<Result> {
+    /** The member's volume has no safety copy. */
+    function finish(saved: string, more: Partial<Request> = { safety: "store" }): Promise<Result> {
         const request = { request: "0 n backup-n.db", purpose: "restore backup:b1", backup: "b1", ...more };
-        const cluster = clusterWith([
-            job,
-            configMap("db-formation", { recovered: request.request, "logins-recovered": request.request }),
-            configMap("db-backup", { proven: `store:bucket/db/c1/${SAFETY}.db.gz`, "proven-run": run }),
-        ]);
+        const done = { recovered: request.request, "logins-recovered": request.request };
+        const safety = { "safety-copy": `n ${request.safety}`, "safety-saved": saved };
+        const cluster = clusterWith([configMap("db-formation", { ...done, ...safety })]);
         return follow(cluster, request, { text: [], steps: [], risks: [] });
     }
 
-    it("undoes --users too, and names a local safety copy", async () =>
-        assert.match(
-            (await finish("scheduled", { safety: "file", users: "source" })).text,
-            /To undo this: etcd-cluster restore db-before-restore-n\.db --users$/,
-        ));
-
-    it("prints the command that undoes a rollback", async () => {
-        const { text, value } = await finish("safety");
-        const undo = `etcd-cluster restore backup:${SAFETY}`;
+    it("prints the command that undoes a rollback, also its --users", async () => {
+        const { text, value } = await finish(`n backup:${SAFETY}`, { safety: "store", users: "source" });
+        const undo = `etcd-cluster restore backup:${SAFETY} --users`;
         assert.ok(text.endsWith(`To undo this: ${undo}`), text);
         assert.deepEqual(value, { recovered: true, alreadyDone: false, undo });
     });
 
-    it("does not take a later backup for the safety backup", async () =>
-        assert.match((await finish("scheduled")).text, /To undo this.*etcd-cluster backup list$/));
+    it("names no file that is not here", async () =>
+        assert.match((await finish("n file")).text, /To undo this, restore the file that was saved\.$/));
+
+    it("does not take an earlier rollback's safety backup for its own", () =>
+        assert.rejects(finish(`earlier backup:${SAFETY}`), /still only on the volume of db-0[^]* --safety-copy/));
+
+    it("fails if the safety copy was lost before it was saved", async () => {
+        for (const { text, code } of [await finish("n lost"), await finish("", { safety: "file" })]) {
+            assert.deepEqual([code, /cannot be undone/.test(text)], [1, true]);
+        }
+    });
 
     it("has nothing to undo if the cluster was down", async () =>
-        assert.doesNotMatch((await finish("safety", { safety: "none" })).text, /undo/));
+        assert.doesNotMatch((await finish("", { safety: "none" })).text, /undo/));
 });
 
 describe("a rotation of the root password", () => {

@@ -30,6 +30,21 @@ describe("a restore without a source", () => {
 });
 
 describe("the plan of a restore", () => {
+    it("is refused while the Job of an earlier one takes its safety backup", () => {
+        const request = "0 n backup-n.db";
+        const data = { request, "valid-for": "7", backup: "b1" };
+        const annotations = { "etcd-cluster/request": request };
+        const objects = [
+            { kind: "ConfigMap", metadata: { name: "db-recovery-command" }, data },
+            { kind: "Job", metadata: { name: "db-restore-now", annotations }, spec: { suspend: false } },
+        ];
+        const busy = supported([member(0)], { objects, state: { recovered: request, "safety-copy": "n store" } });
+        assert.throws(
+            () => checkRestore(busy, { given: "backup:b2", isFile: false }, {}),
+            /another request is running/,
+        );
+    });
+
     it("says whose data it is, how old, how much beside the current data, and what is lost", () =>
         assert.deepEqual(restorePlan(serving).text, [
             "This replaces all data with backup:b1.",
@@ -38,7 +53,7 @@ describe("the plan of a restore", () => {
             "  Keys:        1,200 in 3.0MB; the cluster now has 1,300 in 4.0MB",
             "  Lost:        all writes after revision 40; the cluster is at 90",
             "  Logins:      root and each of clients, with this stack's passwords and access",
-            "The cluster is serving. Client writes are stopped, a safety backup is taken, and then all members restart.",
+            "The cluster is serving. Client writes are stopped, and all members restart. Its current data then becomes a safety backup.",
         ]));
 
     it("lists the users that come and that are left out, and lets no text from the store steer the terminal", () => {

@@ -270,7 +270,6 @@ describe("Outputs as arguments", function () {
             "etcd-before-change",
             "etcd-replay-template",
             "etcd-restore-template",
-            "etcd-safety-template",
         ]);
     });
 

@@ -96,7 +96,7 @@ describe("the pod settings", () => {
 
     it("apply to members and Jobs alike", async () => {
         const { members, jobs, all } = await templates({ ...ALL_POD_SETTINGS, ...EVERY_POD });
-        assert.equal(all.length, 16);
+        assert.equal(all.length, 14);
         for (const { metadata, spec } of all) {
             const { "example.org/team": team, "example.org/cost-center": cost } = metadata.labels;
             assert.deepEqual([team, cost], ["databases", "4711"]);
@@ -357,7 +357,6 @@ describe("the pod settings", () => {
                 "toolbox,kubectl,gate",
                 "toolbox,kubectl,rollout,watch",
                 "toolbox,kubectl,store-tools,check-store,check-node",
-                "toolbox,kubectl,save,copy,verify,publish",
                 "toolbox,serve",
             ].sort(),
         );

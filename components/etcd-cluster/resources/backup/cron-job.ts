@@ -55,12 +55,11 @@ export function backupCronJob(options: Options, token: pulumi.Input<string>): k8
     return cronJob(options, "backup", namesOf(options.name).backup, schedule, job);
 }
 
-/** `reason` is recorded in the backup's manifest. A safety backup waits until a rollback has stopped the writes. */
+/** `reason` is recorded in the backup's manifest. */
 export function backupPod(
     options: RestoringOptions,
     token: pulumi.Input<string>,
     reason?: pulumi.Input<string>,
-    isSafety = false,
 ): k8s.types.input.core.v1.PodTemplateSpec {
     const env = [
         ...scriptEnvironment(options, token),
@@ -69,7 +68,6 @@ export function backupPod(
         { name: "RESULTS_NAME", value: namesOf(options.name).backup },
         { name: "STACK", value: `${pulumi.getProject()}/${pulumi.getStack()}` },
         ...(reason === undefined ? lateness(options.backup) : [{ name: "REASON", value: reason }]),
-        ...variables({ SAFETY: isSafety && "yes" }),
     ];
     const etcdStep = (name: string): Container => etcdImageContainer(options, `backup/${name}.sh`, name, env);
     const storeStep = (name: string): Container =>
@@ -85,7 +83,7 @@ export function backupPod(
 const lateness = (backup: Backup): Variables =>
     variables({ LATE_SECONDS: String(secondsToWait(backup)), HOLDS_VOLUME: backup.volume !== undefined && "yes" });
 
-function retention({ keep, recoveryWindow }: Backup): Variables {
+export function retention({ keep, recoveryWindow }: Backup): Variables {
     return Object.entries({ ...keep, ...(recoveryWindow && { bases: "yes" }) }).map(([period, count]) => ({
         name: `KEEP_${period.toUpperCase()}`,
         value: String(count),

@@ -16,8 +16,8 @@ import { backupCronJob } from "./cron-job";
 import { backupGate, beforeChangeJob } from "./gate";
 import { backupMetrics } from "./metrics";
 import { identityPolicy, metricsPolicy } from "./policies";
-import { backupAccess, hasSafetyJob, restoreAccess } from "./rbac";
-import { restoreJob, safetyBackupJob } from "./restore";
+import { backupAccess, restoreAccess } from "./rbac";
+import { restoreJob } from "./restore";
 import { backupListJob, backupVolumeJob, storeCheckJob } from "./store-jobs";
 import { mayOwnVolume } from "./store-pod";
 import { surveyJob } from "./survey";
@@ -156,9 +156,6 @@ export function registerRestore(
         return [];
     }
     const own = registerAccess(`${name}-restore`, restoreAccess(options, options.recoverFrom!), parent);
-    if (hasSafetyJob(options)) {
-        own.push(registerJob(context, "safety-backup", safetyBackupJob(options, token), allOf(after)));
-    }
     const job = restoreJob(options, token, request!, clients.logins);
     return [registerJob(context, "restore", job, [...allOf(after), ...clients.userList, ...own])];
 }

@@ -1,5 +1,5 @@
 import { namesOf, PVC_TEMPLATE } from "../../names";
-import { isSet, type Options } from "../../settings/options";
+import type { Options } from "../../settings/options";
 import { unforcedMetadata } from "../shared/metadata";
 import {
     access,
@@ -51,12 +51,12 @@ export function backupAccess(options: Options): Access {
 /**
  * The restore Job reads the same objects as the rollout, so that it can report why the target member is not running.
  * For that one member it may also exec into the pod to copy the snapshot, resize the PVC, and delete an outdated pod.
- * It may end its own Job, tell serving members to stop, and for a confirmed rollback resume the safety backup.
+ * It may end its own Job, and tell serving members to stop.
  * The Role exists only while a restore is requested.
  */
 export function restoreAccess(options: Options, recoverFrom: number): Access {
-    const { restore, safetyBackup } = namesOf(options.name);
-    const rules = restoreRules(options, [recoverFrom], restore, hasSafetyJob(options) ? safetyBackup : undefined);
+    const { restore } = namesOf(options.name);
+    const rules = restoreRules(options, [recoverFrom], restore);
     const { account, role, binding } = access(options, restore, rules);
     const borrowed = borrowedAccount(options);
     return borrowed === undefined
@@ -64,11 +64,7 @@ export function restoreAccess(options: Options, recoverFrom: number): Access {
         : { role, binding: { ...binding, subjects: [subjectOf(options, borrowed)] } };
 }
 
-export const hasSafetyJob = (options: Options): boolean =>
-    options.layout.backup !== undefined && isSet(options, "confirmRollback");
-
-/** `safetyJob` is set if the restore may take a safety backup. */
-export function restoreRules(options: Options, ordinals: number[], job: string, safetyJob?: string): Rules {
+export function restoreRules(options: Options, ordinals: number[], job: string): Rules {
     const { statefulSet, clusterState, backup } = namesOf(options.name);
     const target = ordinals.map((ordinal) => `${statefulSet}-${ordinal}`);
     return [
@@ -87,6 +83,7 @@ export function restoreRules(options: Options, ordinals: number[], job: string, 
             target.map((pod) => `${PVC_TEMPLATE}-${pod}`),
         ),
         ...patching([job]),
-        ...(safetyJob === undefined ? [] : [rule("configmaps", ["get", "patch"], [backup]), ...patching([safetyJob])]),
+        // Its UID identifies the cluster as the writer of a safety backup.
+        ...(options.layout.backup ? [rule("configmaps", ["get"], [backup])] : []),
     ];
 }

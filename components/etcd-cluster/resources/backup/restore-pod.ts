@@ -1,6 +1,7 @@
 /**
  * The pod of a restore (scripts/backup/place.sh). The work is split between a store's credentials (the couriers), the root password
  * (`prepare-backup`) and the permission to exec into a member (`place`). For a source in a store, `replay` chooses and fetches it.
+ * With the courier, it also takes the safety backup of a rollback.
  */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
@@ -18,6 +19,7 @@ import { variableOf, variables, type Variables } from "../pods/variables";
 import { scriptMounts, TOKEN_MOUNT, tokenVolume } from "../pods/volumes";
 import { programVolume } from "./archiver-bundle";
 import { courier, programContainer, programTools } from "./archiver-containers";
+import { retention } from "./cron-job";
 import {
     backupAccount,
     etcdImageContainer,
@@ -35,7 +37,7 @@ type Mount = k8s.types.input.core.v1.VolumeMount;
 type Volume = k8s.types.input.core.v1.Volume;
 type Template = k8s.types.input.core.v1.PodTemplateSpec;
 
-/** A backstop for the scripts' timeouts: an hour each to prepare, to stop a serving cluster and to start, and three for a replay or an upload. */
+/** A backstop for the scripts' timeouts: an hour each to prepare, to start and to take a safety backup, and three for a replay or an upload. */
 export const RESTORE_DEADLINE_SECONDS = 6 * 3600;
 
 const POD_KEYS = [...RESTORING_KEYS, "backup", "recoverStore", "etcdFlags"] as const;
@@ -44,13 +46,12 @@ type PodOptions = OptionsIn<typeof POD_KEYS>;
 export interface Restore {
     /** The name of the Job, and of its ServiceAccount unless a store needs another. */
     job: string;
-    /** The suspended Job that takes the safety backup. */
-    safetyJob: string;
     /** The recovery request, "ORDINAL NONCE FILE". */
     request: pulumi.Input<string>;
     /** `backup:SELECTOR`, `archive:SELECTOR`, `file:NAME` or `upload:BYTES`. */
     source: string;
-    isInStore: boolean;
+    /** Whether the source is in a store, or the pod may have to take a safety backup. */
+    usesStore: boolean;
     logins?: Logins;
     /** The variables of scripts/backup/lib/approval.sh. */
     approval: Variables;
@@ -70,7 +71,7 @@ export const restorePod = (options: Options, token: pulumi.Input<string>, restor
 
 function buildPod(options: PodOptions, token: pulumi.Input<string>, restore: Restore): Template {
     const env = [...scriptEnvironment(options, token), POD_UID];
-    const fetching = restore.isInStore ? fetchingPart(options, [...env, ...variables({ SOURCE: restore.source })]) : {};
+    const fetching = restore.usesStore ? fetchingPart(options, [...env, ...variables({ SOURCE: restore.source })]) : {};
     const userList = userListVolume(restore.logins);
     const prepare = etcdImageContainer(options, "backup/prepare.sh", "prepare-backup", [
         ...env,
@@ -96,7 +97,7 @@ function buildPod(options: PodOptions, token: pulumi.Input<string>, restore: Res
         volumes: [tokenVolume(), ...userList.volumes, ...(fetching.volumes ?? [])],
     };
     // A file must not wait for a backup volume that is gone.
-    const backup = restore.isInStore ? options.backup : { ephemeralStorage: options.backup?.ephemeralStorage };
+    const backup = restore.usesStore ? options.backup : { ephemeralStorage: options.backup?.ephemeralStorage };
     return storePod({ ...options, backup }, "restore", pod, workMebibytes(options));
 }
 
@@ -114,7 +115,7 @@ function placeContainer(options: PodOptions, env: Variables, restore: Restore): 
                 SOURCE: restore.source,
                 QUOTA_BYTES: String(options.quotaBackendBytes),
                 LOGINS: loginsVariable(restore.logins),
-                ...(options.backup && { SAFETY_JOB: restore.safetyJob, SAFETY_RESULTS: namesOf(options.name).backup }),
+                SAFETY_RESULTS: restore.usesStore && options.backup && namesOf(options.name).backup,
             }),
         ],
         resources: withDefaultResources(WITH_KUBECTL, options.helperResources),
@@ -129,16 +130,16 @@ function fetchingPart(options: PodOptions, env: Variables): Partial<JobPod> {
     const source = recoverStore && sourceCourier({ ...options, backup: recoverStore as Backup }, env);
     const stores = variables({
         STORES: [...(backup ? ["own"] : []), ...(recoverStore ? ["source"] : [])].join(" "),
+        SAFETY_STORE: backup && "yes",
         SOURCE_NAME: recoverStore && (recoverStore.name ?? options.name),
     });
-    // The replay needs no login.
-    const replay = {
-        ...programContainer(reading, "replay", "restore", [...env, ...stores]),
-        volumeMounts: [...scriptMounts, WORK],
-    };
+    const program = programContainer(reading, "replay", "restore", [...env, ...stores]);
+    // Only the verification of a safety backup needs a login.
+    const replay = backup ? program : { ...program, volumeMounts: [...scriptMounts, WORK] };
+    const own = backup && courier(reading, [...env, ...retention(backup)]);
     return {
         initContainers: programTools(reading),
-        containers: [replay, ...(backup ? [courier(reading, env)] : []), ...(source ? [source.container] : [])],
+        containers: [replay, ...(own ? [own] : []), ...(source ? [source.container] : [])],
         volumes: [programVolume(options), ...(source?.volumes ?? [])],
     };
 }

@@ -13,32 +13,24 @@ import { variables } from "../pods/variables";
 import type { Context, Stage } from "../shared/context";
 import { metadata } from "../shared/metadata";
 import { restoreRules } from "./rbac";
-import { safetyBackupPod } from "./restore";
 import { RESTORE_DEADLINE_SECONDS, restorePod } from "./restore-pod";
-import { RESTORING_KEYS, withBackup } from "./store-pod";
 
 const PLACEHOLDER = "template";
 
-/** Every stack has the template for a file. The one for a store also needs the Node.js image. */
+/** Every stack has the template for a file. The other, for a source or a safety backup in a store, also needs the Node.js image. */
 export function registerRestoreTemplates(
     { name, options, parent }: Context,
     token: pulumi.Input<string>,
     logins: Logins | undefined,
     dependsOn: Stage,
 ): pulumi.Resource[] {
-    const { restoreTemplate, safetyTemplate, restoreNow, safetyNow } = namesOf(options.name);
+    const { restoreTemplate, restoreNow } = namesOf(options.name);
     const { backup, recoverStore } = options.layout;
     const jobs = { restore: restoreTemplateJob(options, token, logins, false) } as Record<string, k8s.batch.v1.JobArgs>;
     if (backup ?? recoverStore) {
         jobs.replay = restoreTemplateJob(options, token, logins, true);
     }
-    if (backup) {
-        const pod = withBackup(options, RESTORING_KEYS, (plain) =>
-            safetyBackupPod(plain, token, PLACEHOLDER, restoreNow),
-        );
-        jobs.safety = backgroundJob(options, "backup", safetyTemplate, pod, "suspended");
-    }
-    const rules = restoreRules(options, ordinalsOf(), restoreNow, backup && safetyNow);
+    const rules = restoreRules(options, ordinalsOf(), restoreNow);
     return [
         new k8s.rbac.v1.Role(
             `${name}-restore-template`,
@@ -55,18 +47,17 @@ function restoreTemplateJob(
     options: Options,
     token: pulumi.Input<string>,
     logins: Logins | undefined,
-    isInStore: boolean,
+    usesStore: boolean,
 ): k8s.batch.v1.JobArgs {
     const names = namesOf(options.name);
-    const name = isInStore ? names.replayTemplate : names.restoreTemplate;
+    const name = usesStore ? names.replayTemplate : names.restoreTemplate;
     const pod = restorePod(options, token, {
         job: names.restoreNow,
-        safetyJob: names.safetyNow,
         request: PLACEHOLDER,
         source: PLACEHOLDER,
-        isInStore,
+        usesStore,
         logins,
-        approval: variables({ COMMANDED: "yes" }),
+        approval: variables({ COMMANDED: "yes", SAFETY_STORE: usesStore && options.layout.backup && "yes" }),
     });
     const { spec } = awaitedJob(options, "restore", name, pod, { deadlineSeconds: RESTORE_DEADLINE_SECONDS });
     const suspended = backgroundJob(options, "restore", name, pod, "suspended");

@@ -15,6 +15,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/results.sh"
 . "$SCRIPTS_DIR/backup/lib/step.sh"
 . "$SCRIPTS_DIR/backup/lib/store.sh"
+. "$SCRIPTS_DIR/backup/lib/origin.sh"
 . "$SCRIPTS_DIR/backup/lib/writer.sh"
 
 FAILURE_RECORDER=true                     # the archiver reports the failure itself

@@ -21,6 +21,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/archive.sh"
 . "$SCRIPTS_DIR/backup/lib/space.sh"
 . "$SCRIPTS_DIR/backup/lib/ownership.sh"
+. "$SCRIPTS_DIR/backup/lib/origin.sh"
 . "$SCRIPTS_DIR/backup/lib/writer.sh"
 
 # main: packs and uploads the snapshot, then downloads and unpacks it, and compares checksums.

@@ -7,11 +7,10 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/text.sh"
 . "$SCRIPTS_DIR/lib/file.sh"
 . "$SCRIPTS_DIR/lib/clock.sh"
-. "$SCRIPTS_DIR/backup/lib/facts.sh"
 
 PUBLISHED='needs doing name source newer confirmation safety keys bytes current-keys current-bytes current-revision users-from users-coming users-left-out'
 
-# main REQUEST status | receive | saved: runs that step. A pod of another request refuses it, because a later Job has the same name.
+# main REQUEST status | receive: runs that step. A pod of another request refuses it, because a later Job has the same name.
 main() {
     if [ "$1" != "$RECOVERY" ]; then
         echo 'this pod belongs to another restore' >&2
@@ -20,7 +19,6 @@ main() {
     case $2 in
         status) print_facts ;;
         receive) receive_file ;;
-        saved) facts_set saved yes ;;
         *) exit 2 ;;
     esac
 }

@@ -8,9 +8,6 @@
 #   it fails, BEFORE_CHANGE=require       fails, and so does `pulumi up`; the StatefulSet and its pods are unchanged
 #   it fails, BEFORE_CHANGE=try           succeeds with a warning
 #
-# lib/rollback.sh runs this script twice for its safety backup, which is always required. With ROLLBACK=ready, it ends once the backup
-# only needs the writes to stop. With ROLLBACK=verified, it follows the backup to its end.
-#
 # The backup is a separate Job (BACKUP_JOB) that Pulumi creates suspended. Resuming it needs permission for that one Job, whereas
 # permission to create Jobs would give access to everything in the namespace.
 set -eu
@@ -73,9 +70,7 @@ read_image() {
 
 # backup_reason: prints why this change needs a backup, or nothing.
 backup_reason() {
-    if [ -n "${ROLLBACK:-}" ]; then
-        printf 'the cluster will be rolled back'
-    elif [ "$STS_REPLICAS" -eq 0 ]; then
+    if [ "$STS_REPLICAS" -eq 0 ]; then
         return 0
     elif [ "$DESIRED_REPLICAS" -lt "$STS_REPLICAS" ]; then
         printf '%s of %s members will be removed' $((STS_REPLICAS - DESIRED_REPLICAS)) "$STS_REPLICAS"
@@ -147,8 +142,8 @@ follow() {
     while :; do
         if read_job && read_results; then
             # Suspending the Job would stop its pod, so the gate waits until the Job is done. A verified backup counts even if retention
-            # then fails, except for a rollback, where the recorded backup may belong to an earlier attempt.
-            if [ "$JOB_DONE" = yes ] || { [ -z "${ROLLBACK:-}" ] && [ "$(result proven-run)" = "$BACKUP_UID" ] && [ "$JOB_FAILED" -gt "$FAILED_BEFORE" ]; }; then
+            # then fails.
+            if [ "$JOB_DONE" = yes ] || { [ "$(result proven-run)" = "$BACKUP_UID" ] && [ "$JOB_FAILED" -gt "$FAILED_BEFORE" ]; }; then
                 allow_change "backup $(result proven) is verified; the change can proceed"
                 return
             fi
@@ -157,7 +152,7 @@ follow() {
                 continue
             fi
             # Removing members would make a lost quorum worse, and new volumes cannot fix it.
-            if [ -z "${ROLLBACK:-}${STORAGE_MIGRATION:-}" ] && [ "$(result failed-run)" = "$BACKUP_UID" ] && [ "$DESIRED_REPLICAS" -ge "$STS_REPLICAS" ]; then
+            if [ -z "${STORAGE_MIGRATION:-}" ] && [ "$(result failed-run)" = "$BACKUP_UID" ] && [ "$DESIRED_REPLICAS" -ge "$STS_REPLICAS" ]; then
                 case "$(are_enough_ready) $(result failed)" in
                     'no no-source:'*)
                         warn "no backup was taken before this change because the cluster has no quorum: $(result failed). The change proceeds, since it may be the fix"
@@ -171,7 +166,6 @@ follow() {
             fi
             step=$(result running)
             if [ "${step%% *}" = "$BACKUP_UID" ]; then
-                if [ "${ROLLBACK:-}" = ready ] && [ "${step#* }" != save ]; then return; fi
                 has_started=yes
                 log_status "waiting: the backup before this change is at step ${step#* }"
             elif [ "$has_started" = yes ]; then
@@ -246,10 +240,6 @@ warn() {
 # exit_without_backup WHY: fails the Job, or with BEFORE_CHANGE=try lets the change proceed with a warning.
 exit_without_backup() {
     local text
-    if [ -n "${ROLLBACK:-}" ]; then
-        printf '%s\n' "$1" >"$TERMINATION_LOG"
-        exit 1
-    fi
     if [ "$BEFORE_CHANGE" != require ]; then
         warn "no backup was taken before this change: $1. The change proceeds because backup.beforeChange is $BEFORE_CHANGE"
         exit 0

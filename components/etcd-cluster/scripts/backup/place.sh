@@ -7,6 +7,7 @@
 #   4  the directory is copied to the volume of the member that the request names; see ../lib/request.sh
 #   5  a serving cluster is stopped; see lib/rollback.sh
 #   6  the member starts with the directory, and prepare.sh checks the logins
+#   7  the data that a rollback has replaced becomes a backup; see lib/safety.sh
 #
 # It reports progress and failures for all containers, and has no credentials for the store.
 set -eu
@@ -46,6 +47,8 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/approval.sh"
 . "$SCRIPTS_DIR/backup/lib/upload.sh"
 . "$SCRIPTS_DIR/backup/lib/rollback.sh"
+. "$SCRIPTS_DIR/backup/lib/origin.sh"
+. "$SCRIPTS_DIR/backup/lib/safety.sh"
 
 : "${SOURCE:?}"                           # backup:SELECTOR, archive:SELECTOR, file:NAME on the member's volume, or upload:BYTES
 : "${QUOTA_BYTES:?}"
@@ -55,6 +58,8 @@ CLIENT_SECONDS=${CLIENT_SECONDS:-1800}    # timeout for one step of the source o
 FAILURE_RECORDER=true                     # a failed restore must not raise a backup alert
 env_use_state_dir "$STATE_DIR/place"      # the containers have separate PID namespaces, so $$ is not unique
 
+DISCARD_ON_FAILURE=no                     # whether the member has a data directory that nothing will use if this pod exits
+FAILED='not restored'
 UNTOUCHED='Nothing was changed'
 ROLLBACK_BEGUN='The rollback has begun. The members that have not restored still have the previous data, and etcd-cluster recover returns to it'
 
@@ -78,12 +83,14 @@ main() {
         log 'nothing to restore: the request was already completed or refused'
         # An interrupted pod of this Job may have left its directory behind.
         target_discard
+        take_safety_backup
         return
     fi
     await_outcome
     if ! is_completed; then return 0; fi
     upload_delete "$SOURCE"
     check_logins
+    take_safety_backup
 }
 
 # deliver: steps 1 to 5 of the header.
@@ -153,12 +160,15 @@ get_file() {
 
 # roll_back: makes the serving members stop for the restore.
 roll_back() {
-    if ! rollback_prepare; then
-        target_discard
-        give_up rollback "$WHY"
+    DISCARD_ON_FAILURE=yes
+    if [ "$(facts_get safety)" = store ]; then
+        safety_request_checks
+        await_containers safety-checked 'preparing the safety backup'
     fi
+    rollback_stop_writes || give_up rollback "$WHY"
+    DISCARD_ON_FAILURE=no
     UNTOUCHED='The rollback may have begun'
-    rollback_claim || give_up rollback "$WHY"
+    rollback_claim "$(safety_record)" || give_up rollback "$WHY"
     UNTOUCHED=$ROLLBACK_BEGUN
 }
 
@@ -166,6 +176,7 @@ roll_back() {
 on_exit() {
     facts_set ended yes
     rollback_resume_writes
+    if [ "$DISCARD_ON_FAILURE" = yes ]; then target_discard; fi
 }
 
 # await WHAT FUNCTION: retries FUNCTION until it succeeds. Gives up after WAIT_SECONDS seconds, or on a terminal cause.
@@ -185,7 +196,7 @@ await() {
 give_up() {
     local retry='. Fix that or change recoverSnapshot, then run pulumi up again'
     if [ -n "$COMMANDED" ]; then retry=''; fi
-    event_emit Warning Failed "not restored: ${2%.}. $UNTOUCHED$retry"
+    event_emit Warning Failed "$FAILED: ${2%.}. $UNTOUCHED$retry"
     if ! has_all_containers; then
         kube patch job "${JOB_NAME:-}" --type=merge -p '{"spec":{"activeDeadlineSeconds":1}}' >/dev/null || log "cannot stop the Job: $KUBE_ERROR"
     fi
@@ -388,6 +399,34 @@ check_logins() {
     if [ "$AUTH" != off ]; then cluster_state_ensure root made || log "cannot record root in ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"; fi
     logins_record || log "cannot record the users in ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
     echo 'the data is restored, and the logins work' >"$TERMINATION_LOG" || true
+}
+
+# take_safety_backup: turns the safety copy of a completed rollback into a backup, and only then deletes it from the member's volume.
+take_safety_backup() {
+    if ! is_completed || ! safety_is_for_store || [ "$(cluster_state_get safety-saved)" = "$SAFETY_NONCE lost" ]; then return 0; fi
+    if ! safety_is_saved; then
+        FAILED='no safety backup'
+        log 'the restored cluster serves; its previous data is backed up next'
+        if safety_is_lost; then
+            UNTOUCHED='The data is restored'
+            safety_set_saved lost || true
+            give_up safety "the previous data is lost, because $TARGET got a new volume before that data was uploaded. The store still has the earlier backups"
+        fi
+        UNTOUCHED="The data is restored, and the previous data stays on the volume of $TARGET. If the store cannot take it, save it with etcd-cluster snapshot save FILE --safety-copy"
+        facts_set doing 'taking the safety backup'
+        safety_request_backup || give_up safety "$WHY"
+        await_containers safety-backup 'taking the safety backup'
+        await 'the cluster-state ConfigMap' record_safety_backup
+        event_emit Warning SafetyBackup "the data before the rollback is kept: backup:$(facts_get safety-backup)"
+    fi
+    safety_on_target delete || log "the previous data also stays on the volume of $TARGET: $KUBE_ERROR"
+}
+
+# record_safety_backup: one attempt to record the verified backup's name.
+record_safety_backup() {
+    if safety_set_saved "backup:$(facts_get safety-backup)"; then return 0; fi
+    log_status "waiting: $KUBE_ERROR"
+    return 1
 }
 
 # is_blocked: whether the member has reported an obstacle for UNREADY_SECONDS. A more recent obstacle may only mean that the backup had

@@ -59,6 +59,8 @@ main() {
     facts_set doing 'checking the logins'
     live_check_logins "$(facts_get restored)" || step_fail login "$CTL_ERROR"
     facts_set checked yes
+    # The other containers still work on a safety backup, and only this one notices if place.sh is killed.
+    await_fact ended
 }
 
 # await_fact FACT [FACT]: waits until another container has recorded one of them, or exits if place.sh ends first.

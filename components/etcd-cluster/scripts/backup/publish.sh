@@ -33,6 +33,7 @@ main() {
     upload_manifest "$name"
     path=$(store_directory)/$(step_backup_file)
     log "backup $path: revision $(facts_get revision), $(facts_get size) bytes, verified"
+    facts_set backup "$name"
     results_record_success "$path"
     if store_may_delete && ! apply_retention "$name"; then
         # The step succeeds, because a retry would only add another backup.

@@ -23,20 +23,12 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 
 : "${POD_UID:?}"
 TAKEN=${TAKEN:-}                          # overrides the time in the name, so that the archiver's base sorts after one dated in the future
-STOP_SECONDS=300                          # a safety backup waits this long for the rollback to stop the writes
+SAFETY_SOURCE=${SAFETY_SOURCE:-}          # the member from which a rollback has already brought the snapshot; see lib/safety.sh
 
 # main: saves one snapshot in the work directory.
 main() {
     step_begin
-    source_await
-    source_check_free_space
-    if [ -n "${SAFETY:-}" ]; then await_stopped_writes; fi
-    facts_set taken "${TAKEN:-$(date -u +%Y-%m-%dT%H:%M:%SZ)}"
-    facts_set time "$(date -u +%s)"
-    log "saving from $SOURCE"
-    if ! source_save_snapshot; then
-        step_fail save "cannot save a snapshot from $SOURCE: $CTL_ERROR. $FAILURE_HINT"
-    fi
+    if [ -n "$SAFETY_SOURCE" ]; then SOURCE=$SAFETY_SOURCE; else take_snapshot; fi
     if ! snapshot_read_status "$SNAPSHOT"; then
         step_fail save "the snapshot from $SOURCE cannot be read, and was not uploaded: $(snapshot_error_line "$SCRATCH_DIR/snapshot-error"). $FAILURE_HINT"
     fi
@@ -44,21 +36,22 @@ main() {
     log "saved $(facts_get size) bytes, revision $(facts_get revision), $(facts_get keys) keys"
 }
 
-# await_stopped_writes: tells gate.sh that this pod is ready, so that its start is no part of the outage. The list of alarms goes through
-# Raft, so a member that shows the alarm has applied every write before it.
-await_stopped_writes() {
-    local since
-    since=$(clock_now)
-    until results_record_step ready && query_etcd 10 "$SOURCE" alarm list | grep -Fq "$ROLLBACK_ALARM"; do
-        if clock_elapsed "$since" "$STOP_SECONDS"; then step_fail save "the rollback did not stop the writes within $STOP_SECONDS s. $FAILURE_HINT"; fi
-        sleep 0.3
-    done
+# take_snapshot: writes SNAPSHOT, and records when and in which cluster it was taken.
+take_snapshot() {
+    source_await
+    source_check_free_space
+    facts_set taken "${TAKEN:-$(date -u +%Y-%m-%dT%H:%M:%SZ)}"
+    facts_set time "$(date -u +%s)"
+    log "saving from $SOURCE"
+    if ! source_save_snapshot; then
+        step_fail save "cannot save a snapshot from $SOURCE: $CTL_ERROR. $FAILURE_HINT"
+    fi
+    facts_set cluster "$CLUSTER"
 }
 
 # record_snapshot: records the facts that the later steps need.
 record_snapshot() {
     facts_set source "$SOURCE"
-    facts_set cluster "$CLUSTER"
     facts_set pod "$POD_UID"
     facts_set size "$(stat -c %s "$SNAPSHOT")"
     facts_set revision "$(awk -F ', ' 'NF > 2 { print $2; exit }' "$STATE_DIR/snapshot-status")"

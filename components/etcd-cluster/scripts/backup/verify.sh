@@ -31,7 +31,7 @@ main() {
     scratch_start || step_fail restore "$SCRATCH_ERROR. $NO_BACKUP"
     await_login
     if [ "$AUTH" = on ]; then require_auth; fi
-    verify_hashes
+    if [ -n "$(facts_get compared)" ]; then verify_safety_copy; else verify_hashes; fi
     write_manifest
     facts_set proven "$(facts_get sha256)"
     log "verified: revision $REVISION, hash $HASH; $AGREED of $ANSWERED members that answered have the same hash"
@@ -65,6 +65,26 @@ verify_hashes() {
         if [ "$try" != "$TRIES" ]; then sleep 3; fi
     done
     step_fail "$CAUSE" "$WHY. $NO_BACKUP"
+}
+
+# verify_safety_copy: compares the restored etcd with what its members reported before a rollback stopped them; see lib/safety.sh.
+verify_safety_copy() {
+    ANSWERED=$(facts_get answered) AGREED=0
+    if compare_read_hash "$RESTORED_URL" "$(facts_get compared)"; then
+        # After a compaction in those last seconds, no hash is comparable.
+        if [ "$COMPACTED" = "$(facts_get compacted)" ]; then
+            if [ "$HASH" != "$(facts_get hash)" ]; then step_fail hash "the copy differs from the members at revision $(facts_get compared)"; fi
+            AGREED=$(facts_get agreed)
+        fi
+    elif ! text_contains 'has been compacted' "$CTL_ERROR"; then
+        step_fail restore "cannot read the hash of the restored etcd: $CTL_ERROR"
+    fi
+    if ! compare_read_revision || ! compare_read_member_hash "$RESTORED_URL" "$COMPACTED"; then
+        step_fail restore "cannot read the hash of the restored etcd: $CTL_ERROR"
+    fi
+    if ! [ "$REVISION" -ge "$(facts_get last-revision)" ]; then
+        step_fail hash "the copy ends at revision $REVISION, but writes stopped at $(facts_get last-revision)"
+    fi
 }
 
 # find_voters: sets LIST to the members of the snapshot's cluster; fails with CAUSE and WHY.

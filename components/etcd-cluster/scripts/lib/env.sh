@@ -18,6 +18,7 @@ unset http_proxy
 PATH=${PATH#/scripts/bin:}                # /scripts/bin/etcdctl is the users' wrapper, and the scripts need the real etcdctl
 DATA_ROOT=${DATA_ROOT:-/var/run/etcd}     # the persistent volume
 SECRETS_DIR=${SECRETS_DIR:-/secrets}
+WORK_DIR=${WORK_DIR:-/work}               # in a backup or restore pod: on the node's disk, and deleted with the pod
 TERMINATION_LOG=${TERMINATION_LOG:-/dev/termination-log}  # shown by `kubectl describe` and Pulumi, and read by the rollout
 UPTIME=${UPTIME:-/proc/uptime}
 LISTEN_ADDRESS=${LISTEN_ADDRESS:-0.0.0.0}
@@ -42,6 +43,7 @@ env_use_state_dir "${STATE_DIR:-/state}"  # a volume in memory, which lives as l
 COMMAND_NAME=$REQUEST_NAME-command        # the ConfigMap with the request of the etcd-cluster command
 DATA_DIR=$DATA_ROOT/default.etcd
 DATABASE=$DATA_DIR/member/snap/db
+SAFETY_COPY=$DATA_ROOT/before-rollback    # with a request's nonce appended, the data that this rollback has replaced
 PASSWORD_FILE=$SECRETS_DIR/root-password/$PASSWORD_KEY
 ORDINAL=${POD_NAME##*-}
 TLS_CA=$TLS_DIR/ca.crt

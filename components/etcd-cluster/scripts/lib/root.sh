@@ -37,24 +37,24 @@ root_base64url() {
     base64 | tr -d '=\n' | tr '+/' '\055_'
 }
 
-# root_post PORT METHOD JSON [TOKEN]: calls the JSON gateway on that local port and prints the response; fails with CTL_ERROR. wget
-# would expose the token in its arguments.
+# root_post PORT METHOD JSON [TOKEN [SECONDS]]: calls the JSON gateway on that local port and prints the response; fails with CTL_ERROR.
+# wget would expose the token in its arguments.
 root_post() {
-    local answer="$SCRATCH_DIR/root-answer"
+    local answer="$SCRATCH_DIR/root-answer" limit="${5:-$ROOT_REQUEST_SECONDS}"
     : >"$answer"
     # shellcheck disable=SC2094 # the request only checks whether the answer has begun
-    root_write_request "$2" "$3" "$answer" "${4-$(root_token)}" | { timeout "$ROOT_REQUEST_SECONDS" nc "$LOCAL_ADDRESS" "$1" || echo 'no answer from etcd'; } >>"$answer" 2>/dev/null
+    root_write_request "$2" "$3" "$answer" "${4-$(root_token)}" "$limit" | { timeout "$limit" nc "$LOCAL_ADDRESS" "$1" || echo 'no answer from etcd'; } >>"$answer" 2>/dev/null
     CTL_ERROR=$(tail -n 1 "$answer" | cut -c 1-300)
     grep -q '^HTTP/1.. 200' "$answer" && tail -n 1 "$answer"
 }
 
-# root_write_request METHOD JSON ANSWER_FILE TOKEN: prints the HTTP request, and waits for the answer. etcd cancels a request once its
+# root_write_request METHOD JSON ANSWER_FILE TOKEN SECONDS: prints the HTTP request, and waits for the answer. etcd cancels a request once its
 # client stops sending.
 root_write_request() {
     local since
     since=$(clock_now)
     printf 'POST /v3/%s HTTP/1.0\r\nAuthorization: %s\r\nContent-Length: %s\r\n\r\n%s' "$1" "$4" "$(printf '%s' "$2" | wc -c)" "$2"
-    until [ -s "$3" ] || clock_elapsed "$since" "$ROOT_REQUEST_SECONDS"; do sleep 0.1; done
+    until [ -s "$3" ] || clock_elapsed "$since" "$5"; do sleep 0.1; done
 }
 
 # root_reset PORT: gives root the password from the Secret; fails with CTL_ERROR. If the data has auth off, it deletes root instead,

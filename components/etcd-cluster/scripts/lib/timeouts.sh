@@ -15,6 +15,7 @@ TLS_CHECK_SECONDS=4       # a handshake and a request, two seconds each, while t
 GATEWAY_SECONDS=5         # an HTTP request to the local etcd that the reconcile loop repeats on failure
 ALARM_REQUEST_SECONDS=15  # the login for the alarm of a rollback, which fails without a second attempt
 ROOT_REQUEST_SECONDS=60   # a request to an etcd that has just started on restored data, and may still be loading it
+COMMIT_SECONDS=1200       # the hash before a rollback, which reads a database that exceeds the page cache page by page
 V2_CHECK_SECONDS=20       # the scan for v2 data blocks the reconcile loop, which must veto within VETO_SECONDS
 REPORT_METRICS_SECONDS=10 # the metrics in a report; with the next, it stays below the 20 s for which the command waits
 REPORT_QUORUM_SECONDS=5   # the check of the quorum in a report

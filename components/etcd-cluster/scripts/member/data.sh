@@ -56,6 +56,24 @@ data_quarantine() {
         free=$(df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $4 }')
         if [ "$free" -gt $((used * 2)) ]; then mv "$DATA_DIR" "$DATA_ROOT/set-aside"; else rm -rf "$DATA_DIR"; fi
     fi
+    data_forget
+}
+
+# data_keep_as_safety_copy NONCE: keeps the data that this rollback replaces, until the restore Job or the command has saved it elsewhere.
+# Nothing else deletes it. The volume has held it beside the restored data already, but the new WAL needs the space of the old one.
+data_keep_as_safety_copy() {
+    if [ -d "$DATA_DIR" ]; then
+        log 'keeping the previous data as the safety copy'
+        file_flush "$DATABASE"
+        mv "$DATA_DIR" "$SAFETY_COPY-$1"
+        file_flush "$DATA_ROOT"
+    fi
+    rm -rf "$SAFETY_COPY-$1/member/wal"
+    data_forget
+}
+
+# data_forget: removes the records of a data directory that is gone.
+data_forget() {
     disk_forget_member
     rm -f "$DATA_ROOT/life" "$DATA_ROOT/unnoted" "$STATE_DIR/exited" "$STATE_DIR/fenced" "$STATE_DIR/superseded"
 }

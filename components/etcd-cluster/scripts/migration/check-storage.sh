@@ -38,6 +38,7 @@ main() {
     fi
     why=$(capacity_problem "$DESIRED_REPLICAS")
     if [ -n "$why" ]; then refuse_migration "$why. Delete keys and defragment, or raise storageSize or quotaBackendBytes"; fi
+    if [ "$MIGRATED" != "$STORAGE_MIGRATION" ]; then check_safety_copy; fi
     # The dry run comes first, because a migration that is recorded must be able to continue.
     kube delete statefulset "$SET_NAME" --cascade=orphan --ignore-not-found --wait=false --dry-run=server >/dev/null ||
         refuse_migration "cannot delete the StatefulSet: $KUBE_ERROR"
@@ -70,6 +71,21 @@ read_statefulset() {
     kube get statefulset "$SET_NAME" --ignore-not-found \
         -o 'jsonpath={.spec.replicas} {.spec.volumeClaimTemplates[0].metadata.annotations.etcd-cluster/storage-migration}' >"$SCRATCH_DIR/answer" || return 1
     if [ -s "$SCRATCH_DIR/answer" ]; then read -r REPLICAS MIGRATED <"$SCRATCH_DIR/answer" || true; fi
+}
+
+# check_safety_copy: refuses while a volume has the only copy of the data that the last rollback has replaced; see backup/lib/safety.sh.
+check_safety_copy() {
+    local copy saved
+    retry read_safety_keys || refuse_migration "cannot read ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
+    IFS='|' read -r copy saved <"$SCRATCH_DIR/answer" || true
+    if [ -n "$copy" ] && [ "${copy%% *}" != "${saved%% *}" ]; then
+        refuse_migration "the data from before a rollback is still only on a member's volume. Save it with etcd-cluster snapshot save before-rollback.db --safety-copy -n $POD_NAMESPACE --name $SET_NAME"
+    fi
+}
+
+# read_safety_keys: one attempt for check_safety_copy; fails with KUBE_ERROR.
+read_safety_keys() {
+    kube get configmap "$CLUSTER_STATE_NAME" -o 'jsonpath={.data.safety-copy}|{.data.safety-saved}' >"$SCRATCH_DIR/answer"
 }
 
 # orphan_pods: deletes an outdated StatefulSet without its pods and PVCs. Succeeds once it is gone.

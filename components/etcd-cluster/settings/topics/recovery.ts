@@ -64,7 +64,7 @@ export const RECOVERY = {
         details: "The value names the source and the cluster ID. Without it, `pulumi up` changes nothing",
         examples: ["20261127T030000Z-48211-0b2c0000-0000-4000-8000-000000000000@cdf818194e3a8c32"],
         needs: { recoverSnapshot: "backup:latest", backup: { schedule: "@daily", volume: "backups" } },
-        change: "stops client writes, takes a safety backup and restores, if the value matches",
+        change: "stops client writes, restores and takes a safety backup, if the value matches",
     },
     acceptVolumes: {
         kind: "text",

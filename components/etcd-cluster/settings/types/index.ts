@@ -598,7 +598,7 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
     /**
      * Confirms that `recoverSnapshot` replaces the keys of a serving cluster, the data of a running member, or newer
      * data in the store. `pulumi up` prints the value, which works once. The value names the source and the cluster ID.
-     * Without it, `pulumi up` changes nothing. Changing it stops client writes, takes a safety backup and restores, if
+     * Without it, `pulumi up` changes nothing. Changing it stops client writes, restores and takes a safety backup, if
      * the value matches.
      * @default none
      */

@@ -21,8 +21,8 @@ approval_read_confirmation() {
     CONFIRMATION=$(cat "$SCRATCH_DIR/answer")
 }
 
-# approval_pin_source SOURCE CLUSTER_ID: replaces a source whose meaning moves with the confirmed name. Otherwise the safety backup of a
-# failed attempt would become the latest.
+# approval_pin_source SOURCE CLUSTER_ID: replaces a source whose meaning moves with the confirmed name. Otherwise a later pod of the Job
+# could restore a backup that was taken after the confirmation.
 approval_pin_source() {
     if [ -z "$CONFIRMATION" ]; then return 0; fi
     if [ -z "$COMMANDED" ] && [ "$2" != none ] && [ "${CONFIRMATION##*@}" != "$2" ]; then return 0; fi
@@ -48,7 +48,7 @@ approval_expected() {
 approval_safety() {
     if [ -z "$(facts_get serving)" ] || [ "$(facts_get current-keys)" = 0 ]; then
         echo none
-    elif [ -n "${SAFETY_JOB:-}" ]; then
+    elif [ -n "${SAFETY_STORE:-}" ]; then
         echo store
     else
         echo file

@@ -39,16 +39,21 @@ compare_read_revision() {
     if [ "$COMPACTED" -gt "$REVISION" ]; then REVISION=$COMPACTED; fi
 }
 
-# compare_hashes: succeeds if a quorum of voters answers and a majority of the answers match the restored etcd. Sets AGREED and
-# ANSWERED; fails with CAUSE and WHY.
+# compare_hashes: reads the restored etcd's hash at REVISION, and runs compare_with_voters.
 compare_hashes() {
-    local url own_hash own_compacted ahead='' differs='' all
-    all=$(membership_voter_urls | wc -l)
-    AGREED=0 ANSWERED=0
     if ! compare_read_hash "$RESTORED_URL" "$REVISION"; then
         CAUSE=restore WHY="cannot read the hash of the restored etcd: $CTL_ERROR"
         return 1
     fi
+    compare_with_voters
+}
+
+# compare_with_voters: succeeds if a quorum of voters answers and a majority of the answers match HASH. Sets AGREED and ANSWERED; fails
+# with CAUSE and WHY.
+compare_with_voters() {
+    local url own_hash own_compacted ahead='' differs='' all
+    all=$(membership_voter_urls | wc -l)
+    AGREED=0 ANSWERED=0
     own_hash=$HASH own_compacted=$COMPACTED
     for url in $(membership_voter_urls); do
         if ! compare_read_member_hash "$url" "$own_compacted"; then

@@ -3,7 +3,6 @@
 #
 # Sets: LAST_BEAT SAME_BEATS
 
-WORK_DIR=${WORK_DIR:-/work}               # on the node's disk; deleted with the pod
 SILENT_CALLS=100                          # at least half a minute
 
 # facts_set KEY VALUE: records a value for the other containers.

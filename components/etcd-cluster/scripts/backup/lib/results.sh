@@ -11,10 +11,9 @@ results_write() {
     fi
 }
 
-# results_record_step [NAME]: records that this step has started.
-# shellcheck disable=SC2120 # save.sh passes the argument
+# results_record_step: records that this step has started.
 results_record_step() {
-    results_write "\"running\":\"${JOB_UID:-} ${1:-$(results_step_name)}\""
+    results_write "\"running\":\"${JOB_UID:-} $(results_step_name)\""
 }
 
 # results_record_failure CAUSE TEXT: records that this attempt failed. TEXT is cut so that the ConfigMap stays below 2 KB.

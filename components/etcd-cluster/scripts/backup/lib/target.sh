@@ -10,12 +10,12 @@ TARGET=$SET_NAME-$MEMBER
 FILE=$DATA_ROOT/$(request_snapshot_name "$RECOVERY")
 
 # target_exec INPUT APPLET ARGS...: runs a toolbox applet in the member's container, with the file INPUT as standard input;
-# fails with KUBE_ERROR. The timeout is two minutes, plus one minute per 240 MB of snapshot and data directory.
+# fails with KUBE_ERROR. The timeout is two minutes, plus one minute per 240 MB of snapshot, data directory and current data.
 target_exec() {
-    local input="$1" applet="$2" size limit code=0
+    local input="$1" applet="$2" size current limit code=0
     shift 2
-    size=$(facts_get size)
-    limit=$((120 + ($(target_needed_kb) + ${size:-0} / 1024) / 4096))
+    size=$(facts_get size) current=$(facts_get current-bytes)
+    limit=$((120 + ($(target_needed_kb) + (${size:-0} + ${current:-0}) / 1024) / 4096))
     timeout -k 5 "$limit" kubectl --namespace="$POD_NAMESPACE" exec -i "$TARGET" -c etcd -- "/toolbox/$applet" "$@" \
         <"$input" 2>"$SCRATCH_DIR/kube-error.$$" &
     wait $! || code=$?

@@ -2,25 +2,17 @@
 # Lets only one cluster write to a directory of a bucket. Volumes that are copied to the same namespace of another Kubernetes cluster
 # keep their cluster ID, so the copy would mix its backups with the original's, and expire them.
 #
-# The file `writer` has two lines that identify the writer, and one must match. The API server's CA outlasts `pulumi destroy`, and the
-# results ConfigMap outlasts a rotation of that CA. A copy has neither.
-
-API_CA=${API_CA:-/var/run/secrets/kubernetes.io/serviceaccount/ca.crt}
-
-# writer_identity: prints the lines that identify this cluster, as far as they can be read.
-writer_identity() {
-    if [ -s "$API_CA" ]; then printf 'namespace %s, API server CA %s\n' "$POD_NAMESPACE" "$(sha256sum <"$API_CA" | cut -c 1-16)"; fi
-    if [ -n "${RESULTS_NAME:-}" ]; then kube get configmap "$RESULTS_NAME" -o 'jsonpath=ConfigMap {.metadata.uid}{"\n"}' || true; fi
-}
+# The file `writer` has the lines of origin.sh, and one must match.
 
 # writer_check: fails the step if another cluster writes to this directory, and otherwise records this cluster. It rewrites the record
 # each time, so that no lifecycle rule frees the directory. A copy of a namespace has its own copy of a backup volume.
 writer_check() {
-    local own="$SCRATCH_DIR/own-writer" found="$SCRATCH_DIR/writer"
+    local own="$WORK_DIR/origin" found="$SCRATCH_DIR/writer"
     case $DESTINATION in
         /*) return 0 ;;
     esac
-    writer_identity >"$own"
+    # In a restore pod, only place.sh can read the origin.
+    if [ ! -e "$own" ]; then origin_print "${RESULTS_NAME:-}" >"$own"; fi
     if [ ! -s "$own" ]; then return 0; fi
     if ! store_get writer "$found" && ! store_is_missing; then
         step_fail upload "cannot check who writes to $(store_directory): $STORE_ERROR. $FAILURE_HINT"

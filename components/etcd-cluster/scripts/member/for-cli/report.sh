@@ -64,11 +64,15 @@ print_certificates() {
 
 # print_data: prints which data the volume has.
 print_data() {
+    local directory
     set -- "$DATA_DIR"/member/wal/*.wal
     if [ -e "$1" ]; then echo 'hasData yes'; fi
     if [ -e "$DATA_ROOT/joining" ]; then echo 'isJoining yes'; fi
     print_lines clusterId "$DATA_ROOT/cluster-id"
     print_lines generation "$DATA_ROOT/life"
+    for directory in "$SAFETY_COPY"-*; do
+        if [ -e "$directory/member/snap/db" ]; then echo "safetyCopies ${directory#"$SAFETY_COPY"-}"; fi
+    done
 }
 
 # print_space: prints the free space on the volume, which is the working directory.

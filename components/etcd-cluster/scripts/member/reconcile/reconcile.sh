@@ -25,9 +25,9 @@ reconcile_loop() {
     done
 }
 
-# reconcile_idle_seconds: prints the pause between rounds that have nothing to do. A shorter one would slow a rollback's safety backup.
+# reconcile_idle_seconds: prints the pause between rounds that have nothing to do.
 reconcile_idle_seconds() {
-    if reconcile_awaits_rollback; then echo 2; else echo 5; fi
+    if reconcile_awaits_rollback; then echo 0.5; else echo 5; fi
 }
 
 # reconcile_round: one round; succeeds when nothing is left to do.

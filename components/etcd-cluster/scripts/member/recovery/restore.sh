@@ -125,7 +125,7 @@ restore_record_lineage() {
     cluster_state_ensure previous-cluster-ids "$ids"
 }
 
-# restore_retire_old_data FILE: quarantines the old data and removes its records. The epoch continues from the ConfigMap in which the
+# restore_retire_old_data FILE: quarantines or keeps the old data, and removes its records. The epoch continues from the ConfigMap in which the
 # recovery was claimed; with a lower epoch this volume would look rolled back.
 restore_retire_old_data() {
     # Keep even a learner's data, because no other member has a copy.
@@ -136,7 +136,11 @@ restore_retire_old_data() {
         # Data that the restored directory has too must not replace an earlier copy, which may be unique.
         if [ -d "$DATA_ROOT/set-aside" ]; then rm -rf "$DATA_DIR"; fi
     fi
-    if [ -d "$DATA_DIR" ]; then data_quarantine; fi
+    if [ "$(cluster_state_get safety-copy | cut -d ' ' -f 1)" = "$(request_nonce "$REQUEST")" ]; then
+        data_keep_as_safety_copy "$(request_nonce "$REQUEST")"
+    elif [ -d "$DATA_DIR" ]; then
+        data_quarantine
+    fi
     disk_forget_member
     epoch_increment
     rm -f "$DATA_ROOT/unlaunched" "$DATA_ROOT/formed"

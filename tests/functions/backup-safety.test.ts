@@ -1,0 +1,124 @@
+// The safety copy of a rollback: backup/compare-target.sh before it, and backup/place.sh and member/for-cli/safety-copy.sh after it.
+import assert from "node:assert/strict";
+
+import { clock, sha256Of, step } from "../support/shell/backup-step";
+import { Shell, voter } from "../support/shell/functions";
+
+const REQUEST = "1 nonce b.db";
+
+describe("comparing the target of a rollback", () => {
+    /** `hashes` has that of each member. The target is member 1. */
+    function compare(hashes: string) {
+        const shell = step("backup/compare-target", { target: "http://set-1.svc", size: "1" });
+        const { status } = shell.run(`${clock(1)}
+            etcd_read_members() { CLUSTER=a1 LIST='${[0, 1, 2].map((ordinal) => voter(ordinal)).join("\n")}'; }
+            query_etcd() { echo '[{"Status":{"version":"3.6.1"}}]'; }
+            compare_read_hash() {
+                HASH=$(echo ${hashes} | cut -d ' ' -f $(($(echo "$1" | cut -c 12) + 1))) COMPACTED=5 NEWEST=20 CTL_ERROR=down
+                [ "$HASH" != - ]
+            }
+            main`);
+        return [status, shell.file("work/comparison") ?? shell.file("verdict")] as const;
+    }
+
+    it("records the hash that a majority confirms", () =>
+        assert.deepEqual(compare("77 77 -"), [
+            0,
+            "cluster=a1 version=3.6.1 compared=20 compacted=5 hash=77 answered=2 agreed=2",
+        ]));
+
+    it("refuses a target that differs from the others, or that no quorum confirms", () => {
+        assert.match(compare("77 78 77").join(), /^1,hash: the data of \S+ differs .* Choose another member/);
+        assert.match(compare("- 77 -").join(), /^1,no-quorum: only 1 of 3/);
+        assert.match(compare("77 - 77").join(), /^1,no-quorum: \S+ does not answer: down/);
+    });
+});
+
+describe("the safety backup after a rollback", () => {
+    const RECORD = "nonce store cluster=a1 version=../up hash=77";
+
+    /** Runs a later pod of the config keys' Job, which finds the request completed. */
+    function finish(code = "", state: Record<string, string> = {}) {
+        const keys = Object.entries({ formed: "b2", recovered: REQUEST, "safety-copy": RECORD, ...state });
+        const shell = step("backup/place")
+            .with({ RECOVERY: REQUEST, SAFETY_RESULTS: "results" })
+            .has("state/place/cluster-state", keys.map(([key, value]) => `${key} "${value}"`).join("\n"));
+        const { status, out } = shell.run(`
+            exec 3>&1
+            did() { echo "$*" >&3; }
+            no() { KUBE_ERROR=unreachable; return 1; }
+            event_emit() { :; }
+            event_report_status() { :; }
+            target_discard() { :; }
+            origin_print() { echo "$1"; }
+            cluster_state_set() { did "$1=$2"; }
+            target_exec() { case $3 in *report.sh) report ;; *) did "$4"; "on_$4" ;; esac; }
+            report() { printf '%s\\n' 'safetyCopies nonce' 'freeBytes 1'; }
+            on_send() { echo data; }
+            on_delete() { :; }
+            sleep() { did "$(facts_get safety-step)"; steps; }
+            steps() { facts_set safety-backup NAME; }
+            ${code}
+            main`);
+        return { result: [status, ...out], verdict: shell.file("verdict"), shell };
+    }
+
+    it("is recorded before the member's copy is deleted", () =>
+        assert.deepEqual(finish().result, [0, "send", "backup", "safety-saved=nonce backup:NAME", "delete"]));
+
+    it("gets the copy, the writer's origin, and only the plain values of the record", () => {
+        const { shell } = finish();
+        assert.deepEqual(
+            ["snapshot.db", "origin", "facts"].map((name) => shell.file(`work/archiver/safety/${name}`)),
+            ["data", "results", "cluster a1\nhash 77"],
+        );
+    });
+
+    for (const [what, code, steps] of [
+        ["the upload fails", "steps() { facts_set failed 'upload: denied'; }", ["send", "backup"]],
+        ["the member does not answer", "report() { no; }; on_send() { no; }", ["send"]],
+        ["the member's disk hangs", "report() { echo status; }; on_send() { no; }", ["send"]],
+        ["the pod has no store", "SAFETY_RESULTS=''", []],
+    ] as const) {
+        it(`leaves the copy on the volume, and names the way to save it, if ${what}`, () => {
+            const { result, verdict } = finish(code);
+            assert.deepEqual(result, [1, ...steps]);
+            assert.match(verdict!, /previous data stays on the volume of set-1.* snapshot save FILE --safety-copy$/);
+        });
+    }
+
+    it("fails once if the copy is lost, and never deletes one that was taken for lost", () => {
+        const { result, verdict } = finish("report() { echo 'freeBytes 1'; }");
+        assert.deepEqual(result, [1, "safety-saved=nonce lost"]);
+        assert.match(verdict!, /the previous data is lost/);
+        assert.deepEqual(finish("", { "safety-saved": "nonce lost" }).result, [0]);
+    });
+
+    it("only deletes a copy that an earlier pod has saved", () => {
+        assert.deepEqual(finish("", { "safety-saved": "nonce backup:NAME" }).result, [0, "delete"]);
+        assert.ok(finish("", { "safety-saved": "earlier backup:NAME" }).result.includes("send"));
+    });
+
+    it("leaves a copy alone that is for the command, or of another request", () => {
+        for (const record of ["nonce file", "earlier store"]) {
+            assert.deepEqual(finish("", { "safety-copy": record }).result, [0]);
+        }
+    });
+});
+
+describe("member/for-cli/safety-copy.sh", () => {
+    const volume = () =>
+        new Shell(["member/for-cli/safety-copy"])
+            .has("data/before-rollback-a/member/snap/db", "first")
+            .has("data/before-rollback-b/member/snap/db", "second");
+
+    it("sends the database and then its hash", () =>
+        assert.deepEqual(volume().run("main send a | xxd -p | tr -d '\\n'").out, [
+            Buffer.from("first\n").toString("hex") + sha256Of("first"),
+        ]));
+
+    it("fails for a copy that does not exist", () => assert.notEqual(volume().run("main send c").status, 0));
+
+    it("deletes only the named copy", () =>
+        assert.deepEqual(volume().run('main delete a; ls "$DATA_ROOT"').out, ["before-rollback-b"]));
+});
