@@ -8,7 +8,7 @@ import { resolveTools } from "../toolchain";
 import { clientPrograms } from "../toolchain/client-programs";
 
 const IN_SANDBOX = ["backup", "archive", "replay", "defragment", "logins", "usage"];
-const ON_CLUSTER = ["sizing", "performance", "restore", "dns", "commands"];
+const ON_CLUSTER = ["sizing", "performance", "restore", "dns", "commands", "growth"];
 
 export async function bench(name: string, options: { size?: string; grep?: string }): Promise<number> {
     const onCluster = ON_CLUSTER.includes(name);

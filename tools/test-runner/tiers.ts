@@ -308,7 +308,7 @@ export const cancel = onCluster("cancel", { nodes: 1 });
 /** A benchmark on three nodes. */
 export function clusterBenchmark(name: string, env: NodeJS.ProcessEnv): Tier {
     const extras = async (_: Request, work: string): Promise<Extras> => ({
-        env: ["commands", "restore"].includes(name)
+        env: ["commands", "restore", "growth"].includes(name)
             ? { ...env, TEST_INITIALIZED: await initializedProject(work) }
             : env,
     });

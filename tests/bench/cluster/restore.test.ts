@@ -70,18 +70,6 @@ async function forwardedSave(stack: EtcdStack, password: string, file: string): 
     }).finally(() => kubectl.kill());
 }
 
-function rclone({ backup, keys }: Bucket, from: string, to: string): Promise<string> {
-    const env = {
-        PATH: process.env.PATH,
-        RCLONE_CONFIG_STORE_TYPE: "s3",
-        RCLONE_CONFIG_STORE_PROVIDER: "Other",
-        RCLONE_CONFIG_STORE_ENDPOINT: String(backup.s3!.endpoint).replace(".svc:", ".svc.cluster.local:"),
-        RCLONE_CONFIG_STORE_ACCESS_KEY_ID: keys.id,
-        RCLONE_CONFIG_STORE_SECRET_ACCESS_KEY: keys.secret,
-    };
-    return must(["rclone", "--config=", "--ignore-checksum", "--s3-no-check-bucket", "copyto", from, to], { env });
-}
-
 /** The least that a restore can take: one download, one `etcdutl snapshot restore` and one start. */
 async function floorOfRestore(bucket: Bucket, stored: string): Promise<number> {
     const cwd = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "floor-"));
@@ -92,7 +80,7 @@ async function floorOfRestore(bucket: Bucket, stored: string): Promise<number> {
         "--listen-peer-urls=http://127.0.0.1:0",
     ];
     return secondsOf(async () => {
-        await rclone(bucket, stored, path.join(cwd, "snapshot.db"));
+        await bucket.rclone("copyto", stored, path.join(cwd, "snapshot.db"));
         await must(["etcdutl", "snapshot", "restore", "snapshot.db"], { cwd });
         const etcd = spawn("etcd", flags, { cwd, stdio: "ignore" });
         await waitFor("etcd", async () => (await fetch(`${url}/health`)).ok, { limit: 600 }).finally(() =>
@@ -170,7 +158,7 @@ for (const size of SIZES) {
         it("backed up", async () => {
             const stored = `store:${bucket.backup.s3!.bucket}/floor.db`;
             const save = await plainSave(view.endpoint, view.password, file);
-            const upload = await secondsOf(() => rclone(bucket, file, stored));
+            const upload = await secondsOf(() => bucket.rclone("copyto", file, stored));
             floor = await floorOfRestore(bucket, stored);
             print(`snapshot: ${(fs.statSync(file).size / 1e6).toFixed(0)} MB`);
             print(`save ${save.toFixed(1)} s, upload ${upload.toFixed(1)} s, floor of a restore ${floor.toFixed(1)} s`);
