@@ -23,7 +23,11 @@ async function check(directory: string): Promise<void> {
     recordFact("doing", "testing the store");
     await call("step", { step: "check-writer", directory });
     await call("step", { step: "check", directory }).catch((error: Error) => {
-        error.message = `the store cannot take a safety backup: ${error.message}. If that lasts, restore backup:${readFact("name")} into a new stack, with recoverStore. See docs/disaster-recovery.md, 'Restore from another store'`;
+        const advice =
+            readFact("source") === ""
+                ? "unset backup and run pulumi up. etcd-cluster restore then keeps the current data in a local file"
+                : `restore backup:${readFact("name")} into a new stack, with recoverStore. See docs/disaster-recovery.md, 'Restore from another store'`;
+        error.message = `the store cannot take a safety backup: ${error.message}. If that lasts, ${advice}`;
         throw error;
     });
 }

@@ -186,7 +186,7 @@ async function step({ step, directory }: StepRequest): Promise<void> {
     const env = {
         RESULTS_NAME: process.env.BASE_RESULTS ?? "",
         // The archiver decides which of its bases to delete, and a safety backup must not expire the rollback's source.
-        ...(step !== "check" && { RETENTION: "bucket" }),
+        ...(step === "check" ? { BEFORE_ROLLBACK: "yes" } : { RETENTION: "bucket" }),
         // Only a scheduled backup may resume that Job.
         VOLUME_JOB: "",
     };

@@ -22,7 +22,7 @@ const pulumiRequestMap = (view: View) => findObject(view, "ConfigMap", view.clus
 
 export const newNonce = (): string => randomBytes(4).toString("hex");
 
-export const requestedOrdinal = ({ request }: Request): number => Number(request.split(" ")[0]);
+export const requestedOrdinal = ({ request }: Pick<Request, "request">): number => Number(request.split(" ")[0]);
 
 export const requestedNonce = ({ request }: Pick<Request, "request">): string => request.split(" ")[1]!;
 

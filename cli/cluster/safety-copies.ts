@@ -10,16 +10,21 @@ export const LOST = "lost";
 export const hasSafetyCopy = ({ report }: Member): boolean => report?.safetyCopies !== undefined;
 
 /** Where the data that this request has replaced was saved: `backup:NAME`, `file` or LOST. */
-export function findSavedSafetyCopy({ state }: View, request: Request): string | undefined {
+export function findSavedSafetyCopy({ state }: View, request: Pick<Request, "request">): string | undefined {
     const [nonce, where = ""] = state?.["safety-saved"]?.split(" ") ?? [];
     return nonce === requestedNonce(request) ? printable(where) : undefined;
 }
 
+/** The last rollback, if the cluster state shows that its safety copy is not saved. This needs no member to answer. */
+export function findUnsavedRollback(view: View): Pick<Request, "request"> | undefined {
+    const last = { request: view.state?.rollback ?? "" };
+    const isKept = view.state?.["safety-copy"]?.startsWith(`${requestedNonce(last)} `) ?? false;
+    return isKept && findSavedSafetyCopy(view, last) === undefined ? last : undefined;
+}
+
 /** Whether the request has replaced data that is still only on the member's volume. */
 export const isSafetyCopyUnsaved = (view: View, request: Request): boolean =>
-    isCompleted(view, request) &&
-    view.state?.["safety-copy"]?.split(" ")[0] === requestedNonce(request) &&
-    findSavedSafetyCopy(view, request) === undefined;
+    isCompleted(view, request) && findUnsavedRollback(view)?.request === request.request;
 
 export const saveSafetyCopyCommand = (cluster: Cluster): string =>
     cluster.command(`snapshot save ${newSnapshotName(cluster.name)} --safety-copy`);

@@ -10,7 +10,13 @@ import { callArguments, type Cluster } from "../cluster/cluster";
 import { isHealthy } from "../cluster/evidence";
 import { succeeding } from "../cluster/kubectl";
 import { requestedNonce, requestedOrdinal, type Request } from "../cluster/recovery-request";
-import { findSavedSafetyCopy, hasSafetyCopy, LOST, saveSafetyCopyCommand } from "../cluster/safety-copies";
+import {
+    findSavedSafetyCopy,
+    findUnsavedRollback,
+    hasSafetyCopy,
+    LOST,
+    saveSafetyCopyCommand,
+} from "../cluster/safety-copies";
 import { memberAt, type Member, type View } from "../cluster/view";
 import { restoreWords } from "../diagnosis/unfinished";
 import { Refusal } from "../terminal/errors";
@@ -49,12 +55,10 @@ export async function saveSafetyCopy(view: View, member: Member, nonce: string, 
 
 /** Records that no volume has the copy that the cluster state expects, so that nothing waits for it any longer. */
 export async function throwIfSafetyCopyIsLost(view: View): Promise<void> {
-    const [nonce, saved] = [view.state?.["safety-copy"], view.state?.["safety-saved"]].map(
-        (text) => text?.split(" ")[0],
-    );
+    const rollback = findUnsavedRollback(view);
     const isAbsent = view.members.every((member) => isHealthy(member) && member.report && !hasSafetyCopy(member));
-    if (nonce && nonce !== saved && isAbsent && !view.state?.["recovery-begun"]) {
-        await recordSaved(view, nonce, LOST);
+    if (rollback && isAbsent && !view.state?.["recovery-begun"]) {
+        await recordSaved(view, requestedNonce(rollback), LOST);
         throw new Error(
             "no member has the data from before the last rollback. That rollback was abandoned, or the volume with that data was replaced or scaled away. Nothing waits for it any longer.",
         );

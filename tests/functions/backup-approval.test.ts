@@ -23,8 +23,8 @@ describe("a restore by the config keys", () => {
 
     it("does not replace the data of a member that runs without a quorum unasked, but that of a learner", () => {
         const metrics = (learner: number) => `etcd_server_id{server_id="b7"} 1\\netcd_server_is_learner ${learner}\\n`;
-        assert.match(refusal({}, "", metrics(0)), /^set-1 still has data.*@b7'.* set recoverFrom 1'/);
-        assert.equal(refusal({}, `${STEM}@b7`, metrics(0)), "");
+        assert.match(refusal({}, "", metrics(0)), /^set-1 still has data.*@member-b7'.* set recoverFrom 1'/);
+        assert.equal(refusal({}, `${STEM}@member-b7`, metrics(0)), "");
         assert.equal(refusal({}, "", metrics(1)), "");
     });
 

@@ -160,6 +160,26 @@ describe("a rollback", () => {
             assertFails("SAFETY_STORE=''", "", /^unconfirmed: .* no place for a safety copy/));
     });
 
+    it("is refused while an earlier rollback's safety copy is not saved", () => {
+        const earlier = `printf '\\n%s' '${key("rollback", "2 old a.db")}' '${key("safety-copy", "old file")}' >>"$STATE_DIR/cluster-state"`;
+        assertFails(earlier, "", /only on the volume of set-2\. First save it with etcd-cluster snapshot save/);
+        assert.equal(
+            rollBack(
+                `${earlier} ; echo >>"$STATE_DIR/cluster-state"; echo 'safety-saved "old file"' >>"$STATE_DIR/cluster-state"`,
+            ).steps,
+            ALL_STEPS,
+        );
+    });
+
+    it("of a file waits for the containers that take its safety backup", () => {
+        const code = `SOURCE=upload:1; sed -i '/^begun /d' "$WORK_DIR/facts"; await() { if [ "$2" = client_runs ]; then has_all_containers || exit 1; fi; "$2"; }`;
+        assertFails(
+            `${code}; get_file() { :; }; on_exit() { facts_set ended yes; echo waits >"$TERMINATION_LOG"; }`,
+            "",
+            /^waits$/,
+        );
+    });
+
     it("is refused to the command while a change to clients has not finished", () =>
         assertFails("COMMANDED=yes LOGINS='hash app'; approval_read_confirmation() { :; }", "", /has not finished/));
 

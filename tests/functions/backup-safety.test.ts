@@ -83,7 +83,7 @@ describe("the safety backup after a rollback", () => {
         it(`leaves the copy on the volume, and names the way to save it, if ${what}`, () => {
             const { result, verdict } = finish(code);
             assert.deepEqual(result, [1, ...steps]);
-            assert.match(verdict!, /previous data stays on the volume of set-1.* snapshot save FILE --safety-copy$/);
+            assert.match(verdict!, /previous data stays on the volume of set-1.* snapshot save \S+ --safety-copy -n/);
         });
     }
 

@@ -96,6 +96,7 @@ describe("a full store", () => {
 
     it("passes the check only if it has backups, which new settings may free", () => {
         assert.equal(run({ script: "check" }).status, 0);
+        assert.equal(run({ script: "check", env: { BEFORE_ROLLBACK: "yes" } }).status, 1);
         assert.equal(run({ script: "check", capacity: 0, existing: [] }).status, 1);
         assert.equal(run({ script: "check", faults: "*--immutable*) denied ;;" }).status, 1);
     });

@@ -145,6 +145,7 @@ describe("a lost member", () => {
         ["the rollout cannot be read", "unknown", { broken: "'get job '*" }],
         ["the member list cannot be read", "unknown", { code: "etcd_read_members() { false; }" }],
         ["the other PVCs cannot be read", "other-volume", { broken: "'get persistentvolumeclaims '*" }],
+        ["its volume has an unsaved safety copy", "recovery", { state: ["rollback 2 n f", "safety-copy n file"] }],
         ["a recovery is requested", "recovery", { state: ["recover-from 0 a"] }],
         ["a member is being rebuilt", "recovery", { state: ["repair 1"] }],
         ["volumes are migrating", "migration", { state: ["storage-migration fast"] }],

@@ -2,8 +2,9 @@
 import { REFRESHING_UPDATE } from "../../../components/etcd-cluster/for-cli";
 import { byQuorum, cannotSee, quorumSurvives, quorumSurvivesForNow } from "../../cluster/evidence";
 import { wrongMembers } from "../../cluster/hashes";
+import { requestedOrdinal } from "../../cluster/recovery-request";
 import { refusal, refuseIfBusy } from "../../cluster/refusals";
-import { hasSafetyCopy, saveSafetyCopyCommand } from "../../cluster/safety-copies";
+import { findUnsavedRollback, hasSafetyCopy, saveSafetyCopyCommand } from "../../cluster/safety-copies";
 import { hasAlarm, memberAt, type View } from "../../cluster/view";
 import { volumeDeletion } from "../../cluster/wait";
 import { Refusal } from "../../terminal/errors";
@@ -25,11 +26,13 @@ export function planReplacement(view: View, ordinal: number): Plan {
     if (hasAlarm(view, "CORRUPT")) {
         refuseGoodMember(view, name);
     }
+    const rollback = findUnsavedRollback(view);
+    const losesSafetyCopy = member.report ? hasSafetyCopy(member) : rollback && requestedOrdinal(rollback) === ordinal;
     return {
         text: [
             `This deletes the pod ${name} and its PVC, and with it this member's copy of the data and any quarantined data.`,
             "The other members have a quorum, and the new member copies the data from them.",
-            ...(hasSafetyCopy(member)
+            ...(losesSafetyCopy
                 ? [
                       `The volume also has the only copy of the data from before a rollback. To keep that, first run: ${saveSafetyCopyCommand(view.cluster)}`,
                   ]
@@ -41,7 +44,7 @@ export function planReplacement(view: View, ordinal: number): Plan {
                   ]),
         ],
         steps: [volumeDeletion(member)],
-        risks: [...(isSafe ? [] : ["outage" as const]), ...(hasSafetyCopy(member) ? ["data-loss" as const] : [])],
+        risks: [...(isSafe ? [] : ["outage" as const]), ...(losesSafetyCopy ? ["data-loss" as const] : [])],
     };
 }
 

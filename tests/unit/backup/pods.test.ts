@@ -281,12 +281,13 @@ describe("a confirmed rollback", () => {
         );
     });
 
-    it("gives the restore of a file the store only once it is confirmed", async () => {
+    it("gives the restore of a file the store only if it is confirmed for a serving cluster", async () => {
         const hasCourier = async (confirmRollback?: string) => {
             const { pods } = await stack(KEYS, { recoverSnapshot: "snapshot.db", confirmRollback });
             return containersOf(pods.restore).some(({ name }) => name === "courier");
         };
         assert.deepEqual([await hasCourier(), await hasCourier(ROLLBACK.confirmRollback)], [false, true]);
+        assert.equal(await hasCourier(ROLLBACK.confirmRollback.replace("@", "@member-")), false);
     });
 });
 

@@ -112,7 +112,7 @@ describe("a finished restore", () => {
     /** The member's volume has no safety copy. */
     function finish(saved: string, more: Partial<Request> = { safety: "store" }): Promise<Result> {
         const request = { request: "0 n backup-n.db", purpose: "restore backup:b1", backup: "b1", ...more };
-        const done = { recovered: request.request, "logins-recovered": request.request };
+        const done = { rollback: request.request, recovered: request.request, "logins-recovered": request.request };
         const safety = { "safety-copy": `n ${request.safety}`, "safety-saved": saved };
         const cluster = clusterWith([configMap("db-formation", { ...done, ...safety })]);
         return follow(cluster, request, { text: [], steps: [], risks: [] });

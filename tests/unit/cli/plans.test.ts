@@ -120,6 +120,19 @@ describe("any plan", () => {
     });
 });
 
+describe("the replacement of a member with an unsaved safety copy", () => {
+    it("risks data, also if that member does not answer", () => {
+        const state = { rollback: "1 n backup-n.db", "safety-copy": "n file" };
+        const risks = (target: ReturnType<typeof member>, ordinal = 1) =>
+            planReplacement(view([member(0), target, member(2)], { state }), ordinal).risks;
+        assert.deepEqual(
+            [member(1, { safetyCopies: ["n"] }), silent(1)].map((each) => risks(each)),
+            [["data-loss"], ["data-loss"]],
+        );
+        assert.deepEqual(risks(member(1, { safetyCopies: ["n"] }), 0), []);
+    });
+});
+
 describe("Ready members that cannot be asked", () => {
     const blind = supported([0, 1, 2].map(unseen));
 

@@ -38,7 +38,10 @@ describe("the plan of a restore", () => {
             { kind: "ConfigMap", metadata: { name: "db-recovery-command" }, data },
             { kind: "Job", metadata: { name: "db-restore-now", annotations }, spec: { suspend: false } },
         ];
-        const busy = supported([member(0)], { objects, state: { recovered: request, "safety-copy": "n store" } });
+        const busy = supported([member(0)], {
+            objects,
+            state: { rollback: request, recovered: request, "safety-copy": "n store" },
+        });
         assert.throws(
             () => checkRestore(busy, { given: "backup:b2", isFile: false }, {}),
             /another request is running/,

@@ -1,6 +1,6 @@
 #!/bin/sh
 # shellcheck disable=SC2119 # store_list's arguments are optional
-# Tests the store for `pulumi up`: writes, reads, lists and deletes a small file, as a backup would, and checks the encryption key.
+# Tests the store for `pulumi up` or a rollback: writes, reads, lists and deletes a small file, as a backup would, and checks the encryption key.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -54,9 +54,9 @@ main() {
 }
 
 # is_full_of_backups: whether the write failed for lack of space in a store that holds backups of this cluster name. The new retention
-# settings may free the space.
+# settings may free the space, but not for the safety backup of a rollback, which deletes nothing.
 is_full_of_backups() {
-    store_is_full && store_list_by_name | grep -q '[.]json$'
+    [ -z "${BEFORE_ROLLBACK:-}" ] && store_is_full && store_list_by_name | grep -q '[.]json$'
 }
 
 # fail_to VERB: fails the step with STORE_ERROR.

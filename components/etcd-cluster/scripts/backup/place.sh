@@ -60,6 +60,7 @@ env_use_state_dir "$STATE_DIR/place"      # the containers have separate PID nam
 
 DISCARD_ON_FAILURE=no                     # whether the member has a data directory that nothing will use if this pod exits
 FAILED='not restored'
+RETRY='Fix that or change recoverSnapshot, then run pulumi up again'
 UNTOUCHED='Nothing was changed'
 ROLLBACK_BEGUN='The rollback has begun. The members that have not restored still have the previous data, and etcd-cluster recover returns to it'
 
@@ -72,9 +73,9 @@ main() {
     # shellcheck disable=SC2034 # read by job/pods.sh and job/cause.sh
     STS_REPLICAS=0 REVISION=''
     facts_set request "$RECOVERY"
-    # A file has no container of its own.
+    # A file needs the archiver's program only for a safety backup.
     case $SOURCE in
-        file:* | upload:*) facts_set begun yes ;;
+        file:* | upload:*) if [ -z "$SAFETY_RESULTS" ]; then facts_set begun yes; fi ;;
     esac
     await 'the cluster-state ConfigMap' read_cluster
     if [ -n "$(facts_get life)" ]; then
@@ -96,7 +97,10 @@ main() {
 # deliver: steps 1 to 5 of the header.
 deliver() {
     await 'the other containers to start' client_runs
-    if [ -n "$(facts_get serving)" ]; then check_updates; fi
+    if [ -n "$(facts_get serving)" ]; then
+        check_updates
+        check_earlier_rollback
+    fi
     measure_room
     get_file
     await_containers prepared 'reading the source'
@@ -113,6 +117,13 @@ check_updates() {
     rollback_check_members || give_up rollback "$WHY"
     if [ -n "$COMMANDED" ] && [ "$(cluster_state_get logins)" != "$LOGINS" ]; then
         give_up rollback 'a change to clients has not finished. Finish it with pulumi up, and then restore again'
+    fi
+}
+
+# check_earlier_rollback: gives up while the cluster state has the record of another safety copy, which this rollback would replace.
+check_earlier_rollback() {
+    if [ -n "$(request_unsaved_ordinal)" ] && [ "$(cluster_state_get rollback)" != "$RECOVERY" ]; then
+        give_up rollback "the data from before an earlier rollback is still only on the volume of $SET_NAME-$(request_unsaved_ordinal). First save it with $SAVE_SAFETY_COPY"
     fi
 }
 
@@ -194,7 +205,7 @@ await() {
 
 # give_up CAUSE TEXT: fails the Job, and with it `pulumi up`. A pod with a container that cannot start never fails by itself.
 give_up() {
-    local retry='. Fix that or change recoverSnapshot, then run pulumi up again'
+    local retry=". $RETRY"
     if [ -n "$COMMANDED" ]; then retry=''; fi
     event_emit Warning Failed "$FAILED: ${2%.}. $UNTOUCHED$retry"
     if ! has_all_containers; then
@@ -405,14 +416,14 @@ check_logins() {
 take_safety_backup() {
     if ! is_completed || ! safety_is_for_store || [ "$(cluster_state_get safety-saved)" = "$SAFETY_NONCE lost" ]; then return 0; fi
     if ! safety_is_saved; then
-        FAILED='no safety backup'
+        FAILED='no safety backup' RETRY='Run pulumi up again to finish the update'
         log 'the restored cluster serves; its previous data is backed up next'
         if safety_is_lost; then
             UNTOUCHED='The data is restored'
             safety_set_saved lost || true
             give_up safety "the previous data is lost, because $TARGET got a new volume before that data was uploaded. The store still has the earlier backups"
         fi
-        UNTOUCHED="The data is restored, and the previous data stays on the volume of $TARGET. If the store cannot take it, save it with etcd-cluster snapshot save FILE --safety-copy"
+        UNTOUCHED="The data is restored, and the previous data stays on the volume of $TARGET. If the store cannot take it, save it with $SAVE_SAFETY_COPY"
         facts_set doing 'taking the safety backup'
         safety_request_backup || give_up safety "$WHY"
         await_containers safety-backup 'taking the safety backup'

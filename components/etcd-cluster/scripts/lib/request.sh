@@ -6,6 +6,8 @@
 REPEAT_REQUEST="pulumi up --replace '**:RandomString::*-recovery'"
 # The remediation for a snapshot that does not fit on the volume.
 NO_SPACE_HINT="Raise storageSize, or restore onto an empty volume: see docs/disaster-recovery.md, 'The data does not fit'"
+# The remediation for a safety copy that only a member's volume has.
+SAVE_SAFETY_COPY="etcd-cluster snapshot save before-rollback.db --safety-copy -n $POD_NAMESPACE --name $SET_NAME"
 
 # request_pending: prints the recovery request, unless it was already completed or refused.
 request_pending() {
@@ -51,6 +53,13 @@ request_snapshot_name() {
 # request_wants_snapshot: whether the pending request restores a snapshot, on any ordinal.
 request_wants_snapshot() {
     [ -n "$(request_snapshot_name "$(request_pending)")" ]
+}
+
+# request_unsaved_ordinal: prints the ordinal whose volume has the only copy of the data that the last rollback has replaced, or nothing.
+request_unsaved_ordinal() {
+    local nonce
+    nonce=$(cluster_state_get safety-copy | cut -d ' ' -f 1)
+    if [ -n "$nonce" ] && [ "$nonce" != "$(cluster_state_get safety-saved | cut -d ' ' -f 1)" ]; then request_ordinal_of "$(cluster_state_get rollback)"; fi
 }
 
 # request_had_high_revisions: whether the cluster state shows that clients may have seen revision 10^14. Version 0.2.0 counted

@@ -80,6 +80,8 @@ lost_operation() {
         echo 'too-few the cluster has fewer than three members'
     elif [ -n "$(request_pending)$(cluster_state_get repair)" ]; then
         echo 'recovery a recovery or a repair is under way'
+    elif [ "$(request_unsaved_ordinal)" = "$LOST" ]; then
+        echo "recovery its volume has the only copy of the data from before a rollback. To give that up, run etcd-cluster member replace $LOST"
     elif [ -n "$(cluster_state_get storage-migration)${TLS_OTHER_DIR:-}${PLAIN_CLIENTS:-}${ADOPT:-}${JOIN_EXISTING:-}" ]; then
         echo 'migration a migration is under way'
     elif [ "$STS_LIVE" != yes ] || [ "$STS_PODS" -ne "$STS_REPLICAS" ]; then

@@ -4,7 +4,7 @@ import { parseTime } from "../values/times";
 
 /** The name of a source, and the ID of the cluster whose data it replaces; see scripts/backup/lib/approval.sh. */
 export function isConfirmation(value: unknown): boolean {
-    const [, name = ""] = typeof value === "string" ? (/^(.*)@[0-9a-f]{1,16}$/.exec(value) ?? []) : [];
+    const [, name = ""] = typeof value === "string" ? (/^(.*)@(?:member-)?[0-9a-f]{1,16}$/.exec(value) ?? []) : [];
     return parseBackupName(name) !== undefined || /^file-[0-9a-f]{16}$/.test(name);
 }
 

@@ -5,7 +5,7 @@
 #
 #   the command       reads the plan through ../for-cli.sh, asks the user, and then writes the request with its confirmation
 #   the config keys   need confirmRollback only to replace the keys of a serving cluster, the data of a member that still runs, or a
-#                     newer history in the store. The last two have that member's or history's ID in place of the cluster's
+#                     newer history in the store. The last two have member-ID or that history's ID in place of the cluster's
 #
 # Sets: CONFIRMATION WHY
 
@@ -37,7 +37,7 @@ approval_expected() {
     if [ -n "$(facts_get serving)" ]; then
         id=$(facts_get life)
     elif [ -n "$(facts_get survivor)" ]; then
-        id=$(facts_get survivor | cut -d ' ' -f 2)
+        id=member-$(facts_get survivor | cut -d ' ' -f 2)
     elif [ -z "$COMMANDED" ] && [ -n "$(facts_get newer)" ]; then
         id=$(facts_get newer | cut -d ' ' -f 2)
     fi

@@ -6,7 +6,7 @@
 #   2  claim the request in the cluster-state ConfigMap, over the members' veto
 #   3  the members stop, and the target keeps its database as the safety copy and restores; see safety.sh
 #
-# No step copies the database, so the time without writes hardly depends on its size. Until step 2, a failure lets the writes continue
+# No step copies the database, and only step 1 reads it, normally from the page cache. Until step 2, a failure lets the writes continue
 # and leaves the data as it was.
 #
 # Sets: WHY WRITES_STOPPED
