@@ -64,11 +64,14 @@ export async function receiveFile(cluster: Cluster, args: string[], output: Writ
 }
 
 export const downloadSnapshot = (etcd: Connection, file: string): Promise<Snapshot> =>
-    saveChecked(file, (output) => receiveSnapshot(etcd, output));
+    saveChecked(file, `${file}.part`, (output) => receiveSnapshot(etcd, output));
 
-/** Saves the snapshot that `receive` writes. The file gets its name only once its hash has been checked. */
-export function saveChecked(file: string, receive: (output: Writable) => Promise<void>): Promise<Snapshot> {
-    const part = `${file}.part`;
+/** Saves the snapshot that `receive` writes to `part`. The file gets its name only once its hash has been checked. */
+export function saveChecked(
+    file: string,
+    part: string,
+    receive: (output: Writable) => Promise<void>,
+): Promise<Snapshot> {
     return removingAfterwards(part, async () => {
         const output = fs.createWriteStream(part, { ...SNAPSHOT_WRITING, flush: true });
         await reportingProgress(() => formatSize(output.bytesWritten), receive(output));

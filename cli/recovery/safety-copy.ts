@@ -17,7 +17,7 @@ import {
     LOST,
     saveSafetyCopyCommand,
 } from "../cluster/safety-copies";
-import { memberAt, type Member, type View } from "../cluster/view";
+import { memberAt, readViewOfObjects, type Member, type View } from "../cluster/view";
 import { restoreWords } from "../diagnosis/unfinished";
 import { Refusal } from "../terminal/errors";
 import { log } from "../terminal/output";
@@ -42,7 +42,9 @@ export async function saveSafetyCopy(view: View, member: Member, nonce: string, 
     const { cluster } = view;
     log(`- saving the data from before the rollback to ${file}`);
     const send = callArguments(member.name, ["safety-copy", "send", nonce]);
-    const saved = await saveChecked(file, (output) => receiveFile(cluster, send, output));
+    // A concurrent run must not truncate the file that this one has checked.
+    const part = `${file}.${process.pid}.part`;
+    const saved = await saveChecked(file, part, (output) => receiveFile(cluster, send, output));
     // The file becomes the only copy, so its name must survive a power loss too. Windows cannot open a directory.
     if (process.platform !== "win32") {
         const directory = await fs.promises.open(path.dirname(file), "r");
@@ -57,12 +59,24 @@ export async function saveSafetyCopy(view: View, member: Member, nonce: string, 
 export async function throwIfSafetyCopyIsLost(view: View): Promise<void> {
     const rollback = findUnsavedRollback(view);
     const isAbsent = view.members.every((member) => isHealthy(member) && member.report && !hasSafetyCopy(member));
-    if (rollback && isAbsent && !view.state?.["recovery-begun"]) {
-        await recordSaved(view, requestedNonce(rollback), LOST);
+    if (!rollback || !isAbsent || view.state?.["recovery-begun"]) {
+        return;
+    }
+    if ((await recordAbsence(view.cluster, rollback)) === LOST) {
         throw new Error(
             "no member has the data from before the last rollback. That rollback was abandoned, or the volume with that data was replaced or scaled away. Nothing waits for it any longer.",
         );
     }
+}
+
+/** Records a copy that its volume lacks as lost, unless a concurrent run has just saved it. Returns where it is. */
+async function recordAbsence(cluster: Cluster, rollback: Pick<Request, "request">): Promise<string> {
+    const view = await readViewOfObjects(cluster);
+    const saved = findSavedSafetyCopy(view, rollback);
+    if (saved === undefined) {
+        await recordSaved(view, requestedNonce(rollback), LOST);
+    }
+    return saved ?? LOST;
 }
 
 /** The cluster state has a record only for the last rollback. */
@@ -93,8 +107,7 @@ export async function finishSafetyCopy(view: View, request: Request): Promise<st
         return saved;
     }
     if (!isOnVolume) {
-        await recordSaved(view, nonce, LOST);
-        return LOST;
+        return recordAbsence(cluster, request);
     }
     if (request.safety !== "file") {
         throw unsavedError(view, request, "the Job did not find it there");
