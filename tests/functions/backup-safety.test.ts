@@ -1,7 +1,10 @@
 // The safety copy of a rollback: backup/compare-target.sh before it, and backup/place.sh and member/for-cli/safety-copy.sh after it.
 import assert from "node:assert/strict";
+import * as fs from "fs";
+import * as path from "path";
+import { gunzipSync } from "zlib";
 
-import { clock, sha256Of, step } from "../support/shell/backup-step";
+import { clock, step } from "../support/shell/backup-step";
 import { Shell, voter } from "../support/shell/functions";
 
 const REQUEST = "1 nonce b.db";
@@ -112,10 +115,14 @@ describe("member/for-cli/safety-copy.sh", () => {
             .has("data/before-rollback-a/member/snap/db", "first")
             .has("data/before-rollback-b/member/snap/db", "second");
 
-    it("sends the database and then its hash", () =>
-        assert.deepEqual(volume().run("main send a | xxd -p | tr -d '\\n'").out, [
-            Buffer.from("first\n").toString("hex") + sha256Of("first"),
-        ]));
+    it("sends the same bytes as a snapshot, without the pages that etcd has preallocated", () => {
+        const snapshot = gunzipSync(fs.readFileSync(path.join(__dirname, "../support/fixtures/etcd-3.5.db.gz")));
+        const shell = volume();
+        const database = Buffer.concat([snapshot.subarray(0, -32), Buffer.alloc(2 ** 20)]);
+        fs.writeFileSync(path.join(shell.folder, "data/before-rollback-a/member/snap/db"), database);
+        assert.equal(shell.run('main send a >"$DATA_ROOT/sent"').status, 0);
+        assert.ok(fs.readFileSync(path.join(shell.folder, "data/sent")).equals(snapshot));
+    });
 
     it("fails for a copy that does not exist", () => assert.notEqual(volume().run("main send c").status, 0));
 
