@@ -28,7 +28,7 @@ export async function fetchListedPoints(all: Candidate[], clusterIds: string[]):
         const manifest = manifests[index];
         const { namespace, stack, etcdVersion, size } = manifest ?? {};
         const safety = isSafetyBackup(manifest)
-            ? "This safety backup has the data from just before a rollback"
+            ? "This safety backup has the data from just before a rollback, including whatever that rollback undid"
             : undefined;
         return {
             kind: kindOf(found),

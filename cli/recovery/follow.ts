@@ -41,7 +41,10 @@ export function resume(view: View, request: Request, options: RecoveryOptions): 
 
 export async function follow(cluster: Cluster, request: Request, plan: Plan, alreadyDone = false): Promise<Result> {
     const serving = await awaitRecovery(cluster, request);
-    log(`- ${memberAt(serving, requestedOrdinal(request)).name} serves, and the others may join`);
+    // The Job of a safety backup has reported that long ago.
+    if (request.safety !== "store") {
+        log(`- ${memberAt(serving, requestedOrdinal(request)).name} serves, and the others may join`);
+    }
     const hasSafetyCopy = request.safety !== undefined && request.safety !== "none";
     const saved = hasSafetyCopy ? await finishSafetyCopy(serving, request) : undefined;
     for (const step of plan.steps.filter(({ action }) => action === "delete-volume")) {

@@ -98,7 +98,7 @@ export async function attending<T>(cluster: Cluster, request: string, work: () =
     return work().finally(() => clearInterval(timer));
 }
 
-/** What the restore Job has logged so far. */
+/** What the restore Job has logged so far, without the preparation of a plan that was approved. */
 export async function fetchRestoreProgress({ kubectl, names }: Cluster): Promise<string[]> {
     const { stdout } = await kubectl.run([
         "logs",
@@ -106,5 +106,8 @@ export async function fetchRestoreProgress({ kubectl, names }: Cluster): Promise
         `--container=${RESTORE_CONTAINER}`,
         "--pod-running-timeout=1s",
     ]);
-    return parseLog(stdout).map(({ text }) => printable(text.replace(/^waiting: */, "")));
+    const lines = parseLog(stdout);
+    return lines
+        .slice(lines.findIndex(({ code }) => code === "approved") + 1)
+        .map(({ text }) => printable(text.replace(/^waiting: */, "")));
 }

@@ -39,6 +39,9 @@ export async function listBackups(cluster: Cluster, options: ListOptions): Promi
         if (windows.length > 0) {
             print(options, undefined, `\nContinuous backups:\n${windowTable(windows)}`);
             log(`- to restore a point in a window: ${cluster.command("restore --to TIME")}`);
+            if (windows.some(({ clusterId }) => !clusterIds.includes(clusterId))) {
+                log("- for a window from before a restore, add --dry-run: its error names the point at that time");
+            }
         }
     });
     return EXIT.ok;

@@ -15,8 +15,8 @@ export function describeRestore(view: View, { given, snapshot }: Source, prepare
             source &&
             `${formatTime(source.time)}, ${formatAge(now - source.time / 1000)} ago, revision ${source.revision}`,
         Keys: `${describeAmount(prepared)}${current ? `; the cluster now has ${describeAmount(current)}` : ""}`,
-        Lost: describeLoss(prepared),
-        Logins: "root and each of clients, with this stack's passwords and access",
+        Lost: describeLoss(prepared, view.state?.formed),
+        Logins: "root and the users in the setting clients, with this stack's passwords and access",
         ...describeUsers(prepared),
     };
     return [
@@ -38,16 +38,20 @@ export function describeOrigin({ cluster, clusterId, namespace, stack, isOwn }: 
 const describeAmount = ({ keys, bytes }: Pick<PreparedRestore, "keys" | "bytes">): string =>
     `${keys.toLocaleString("en")} in ${formatSize(bytes)}`;
 
-function describeLoss({ source, current }: PreparedRestore): string {
+function describeLoss({ source, current }: PreparedRestore, clusterId?: string): string {
     if (!current) {
         return `all writes after ${source ? formatTime(source.time) : "the file was saved"}`;
     }
     if (current.keys === 0) {
         return "nothing, because the cluster has no keys";
     }
-    return source?.isOwn
+    if (!source?.isOwn) {
+        return "all current keys and values that the source lacks";
+    }
+    // Each restore and recovery raises the revision by far, so those of two cluster IDs cannot be compared.
+    return source.clusterId === clusterId
         ? `all writes after revision ${source.revision}; the cluster is at ${current.revision}`
-        : "all current keys and values that the source lacks";
+        : `all changes after ${formatTime(source.time)}, including those of any restore since then`;
 }
 
 function describeUsers({ users: { from, coming, leftOut } }: PreparedRestore): Record<string, string | false> {

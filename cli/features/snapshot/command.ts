@@ -33,7 +33,7 @@ export function addSnapshot(program: Command): void {
         .option("--overwrite", "replace the file if it exists, once the new snapshot is complete")
         .option(
             "--safety-copy",
-            "instead, save the data that a rollback has left on a member's volume, and delete it there",
+            "if a rollback could not save the data that it replaced, move that from the member's volume instead",
         )
         .argument("<file>");
     add(
@@ -54,7 +54,15 @@ async function moveSafetyCopy(cluster: Cluster, options: SaveOptions, file: stri
     const member = members.find(hasSafetyCopy);
     if (!member) {
         await throwIfSafetyCopyIsLost(view);
-        throw new Refusal("no member that answers has a safety copy on its volume.", cluster.command("doctor"));
+        const silent = members.find(({ report }) => !report);
+        throw silent
+            ? new Refusal(
+                  `${silent.name} does not answer, and no other member has a safety copy.`,
+                  cluster.command("doctor"),
+              )
+            : new Refusal(
+                  "no member has a safety copy. A rollback leaves one only if it cannot save it as a backup or a file.",
+              );
     }
     const saved = await saveSafetyCopy(view, member, member.report!.safetyCopies![0]!, file);
     printSaved(options, file, saved);

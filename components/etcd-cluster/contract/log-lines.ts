@@ -4,7 +4,9 @@ export type LogCode =
     /** A member has logged in with the root password in the Secret. */
     | "root-verified"
     /** A member has given root the new password in the Secret. */
-    | "root-changed";
+    | "root-changed"
+    /** A restore's plan is approved. The command has shown the earlier lines while it waited for that plan. */
+    | "approved";
 
 export interface LogLine {
     /** In milliseconds, but rounded down to a second. */

@@ -8,7 +8,7 @@ import { cluster, KINDS, LEADERLESS, member, silent, supported } from "../../sup
 import { POINT, restorePlan } from "../../support/unit/restore-plan";
 
 const empty = KINDS["down, empty"];
-const serving = supported([member(0)]);
+const serving = supported([member(0)], { state: { formed: POINT.clusterId } });
 
 describe("a restore without a source", () => {
     const check = (members: ReturnType<typeof member>[], replace?: number[]) => () =>
@@ -55,7 +55,7 @@ describe("the plan of a restore", () => {
             "  As of:       1970-01-01T00:06:40Z, 10 min ago, revision 40",
             "  Keys:        1,200 in 3.0MB; the cluster now has 1,300 in 4.0MB",
             "  Lost:        all writes after revision 40; the cluster is at 90",
-            "  Logins:      root and each of clients, with this stack's passwords and access",
+            "  Logins:      root and the users in the setting clients, with this stack's passwords and access",
             "The cluster is serving. Client writes are stopped, and all members restart. Its current data then becomes a safety backup.",
         ]));
 
@@ -69,6 +69,12 @@ describe("the plan of a restore", () => {
         );
         assert.ok(!text.includes("\x1b"));
     });
+
+    it("compares no revisions across a restore", () =>
+        assert.match(
+            restorePlan(supported([member(0)], { state: { formed: "c2" } })).text.join("\n"),
+            /Lost: +all changes after 1970-01-01T00:06:40Z/,
+        ));
 
     it("names the local file that keeps the keys of a cluster without a store", () =>
         assert.match(restorePlan(serving, {}, { safety: "file" }).text.at(-1)!, /saved to db-before-restore-new\.db/));

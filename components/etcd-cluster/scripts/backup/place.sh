@@ -106,6 +106,7 @@ deliver() {
     await_containers prepared 'reading the source'
     check_room "$(target_needed_kb)"
     approval_await || give_up unconfirmed "$WHY"
+    log 'the plan is approved (log-code: approved)'
     place
     if [ -n "$(facts_get serving)" ]; then roll_back; fi
     event_emit Warning Restoring "restoring $(facts_get backup)"
@@ -428,6 +429,7 @@ take_safety_backup() {
         safety_request_backup || give_up safety "$WHY"
         await_containers safety-backup 'taking the safety backup'
         await 'the cluster-state ConfigMap' record_safety_backup
+        log 'the safety backup is stored and verified'
         event_emit Warning SafetyBackup "the data before the rollback is kept: backup:$(facts_get safety-backup)"
     fi
     safety_on_target delete || log "the previous data also stays on the volume of $TARGET: $KUBE_ERROR"
