@@ -39,7 +39,7 @@ async function attempt(stack: EtcdStack, scenario: Scenario, situation: (run: Ru
             const command = `${place}etcd-cluster -n ${stack.namespace} ${line} -o json`;
             const { status, stdout, stderr } = await shell(through, command);
             said.push(`${words}: exit ${status}\n${stdout}${stderr}`);
-            mayLose ||= /(later writes are|it had not received is) lost/.test(stderr);
+            mayLose ||= /Lost: +all |(later writes are|it had not received is) lost/.test(stderr);
             view = await EtcdView.of(stack);
             if (status === 0) {
                 assert.ok(await isDone(), "it reported a success that did not happen");
