@@ -47,10 +47,17 @@ export class Systems {
         const set = structuredClone(this.set);
         const [etcd] = set.spec.template.spec.containers;
         const own = `${this.stack.name}-0`;
-        const flags = this.flags.map((flag) =>
-            /^--initial-cluster=/.test(flag) ? flag : flag.replaceAll(own, "$(POD_NAME)"),
+        const peerUrl = this.flags.find((flag) => flag.startsWith("--initial-advertise-peer-urls="))!.split("=")[1]!;
+        const members = [0, 1, 2].map((ordinal) =>
+            `${own}=${peerUrl}`.replaceAll(own, `${this.stack.name}-${ordinal}`),
         );
-        etcd.command = ["etcd", ...flags];
+        // A member has restarted etcd since its bootstrap, so it runs with the flags for an existing cluster.
+        const flags = this.flags.filter((flag) => !/^--initial-cluster(-state)?=/.test(flag));
+        etcd.command = [
+            "etcd",
+            ...flags.map((flag) => flag.replaceAll(own, "$(POD_NAME)")),
+            `--initial-cluster=${members.join()}`,
+        ];
         // The program's tuning and checks are part of its overhead. The command line has only addresses and certificates.
         etcd.env = etcd.env.filter(({ name }: { name: string }) => !name.startsWith("ETCD_"));
         for (const key of ["lifecycle", "startupProbe", "livenessProbe"]) {
