@@ -13,9 +13,9 @@ export function readFact(key: string, directory = workPath()): string {
     return line?.slice(key.length + 1) ?? "";
 }
 
-/** Waits until the other containers have recorded what `read` looks for. */
-export async function awaitFact(read: () => string | boolean): Promise<void> {
-    while (!read()) {
+/** Waits until the other containers have recorded what `isRecorded` looks for. */
+export async function awaitFact(isRecorded: () => boolean): Promise<void> {
+    while (!isRecorded()) {
         await sleep(300);
     }
 }

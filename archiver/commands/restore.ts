@@ -30,7 +30,7 @@ export async function restore(): Promise<void> {
         }
         recordFact("begun", "yes");
         // A pod that only finishes an earlier one's safety backup gets no `life`. place.sh receives a file by itself.
-        await awaitFact(() => readFact("life") || readFact("safety-step"));
+        await awaitFact(() => readFact("life") !== "" || readFact("safety-step") !== "");
         if (readFact("life") && /^(backup|archive):/.test(variable("SOURCE"))) {
             await fetchSource();
         }

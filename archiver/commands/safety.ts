@@ -7,7 +7,7 @@ import { workPath } from "../support";
 /** Never returns in a restore that needs no safety backup. The process then ends with the pod's other containers. */
 export async function serveSafetyBackup(): Promise<void> {
     const directory = workPath("archiver", "safety");
-    await awaitFact(() => readFact("safety-step"));
+    await awaitFact(() => readFact("safety-step") !== "");
     if (readFact("safety-step") === "check") {
         await check(directory);
         recordFact("safety-checked", "yes");
