@@ -96,9 +96,11 @@ describe("the contract between the command and the pods", () => {
         assert.equal(recovered.members[0]!.report!.generation, request.request);
     });
 
-    it("covers an upload, and every field of the report", async () => {
+    it("covers an upload, a safety copy, and every field of the report", async () => {
         await call(["upload", "receive"], "data");
         await call(["upload", "accept", "snapshot.db", createHash("sha256").update("data").digest("hex")]);
+        const keep = '. /scripts/lib/env.sh; cp -r "$DATA_DIR" "$SAFETY_COPY-nonce"';
+        assert.equal((await cluster.pod(0).exec(["/toolbox/sh", "-c", keep], 60)).code, 0);
         const report = await fetchReport();
         const isSet = (value: unknown) => (typeof value === "number" ? value > 0 : Boolean(value));
         const unset = (type: string, value: object) =>
@@ -107,5 +109,8 @@ describe("the contract between the command and the pods", () => {
         assert.deepEqual(unset("PodReport", { ...report, statusSeconds: report.statusSeconds! + 1 }), ["isJoining"]);
         assert.deepEqual(unset("Metrics", report.metrics!), []);
         assert.equal(report.clusterId, await cluster.clusterId(cluster.pod(0)));
+        assert.deepEqual(report.safetyCopies, ["nonce"]);
+        await call(["safety-copy", "delete", "nonce"]);
+        assert.equal((await fetchReport()).safetyCopies, undefined);
     });
 });
