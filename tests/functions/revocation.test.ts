@@ -141,6 +141,45 @@ describe("the rollout after a revocation", () => {
     });
 });
 
+describe("a change of the token type", () => {
+    const template = (type: string) => `{"name":"ETCD_AUTH_TOKEN", "value":"${type}"}`;
+    const [OLD, NEW] = ["0 a old True yes", "0 b new True yes"];
+
+    /** What one step records if ordinal 0 is `pod`, and the others are up to date. */
+    const recorded = (from: string, to: string, pod: string, clusterState: string[] = [], stubs = ""): string[] =>
+        rollout(clusterState)
+            .has("state/template-old", template(from))
+            .has("state/template-new", template(to))
+            .has("state/pods", `${pod}\n1 c new True yes\n2 d new True yes\n`).run(`${WRITES}
+            REVISION=new
+            pods_read() { :; }
+            clients_reconcile() { revocation_record; }; event_emit() { :; }
+            abort_if_vetoed() { echo continues; exit; }
+            ${stubs}
+            step || true`).out;
+
+    it("to simple begins a revocation before a pod is replaced", () => {
+        assert.deepEqual(recorded("jwt,ttl=600s", "simple", OLD), ["set revoked=pending", "continues"]);
+        assert.deepEqual(recorded("jwt,ttl=600s", "simple", OLD, [], "cluster_state_set() { return 1; }"), []);
+    });
+
+    it("to simple completes it only when all new pods are Ready", () => {
+        const pending = (pod: string) => recorded("jwt,ttl=600s", "simple", pod, ["revoked pending"]);
+        assert.deepEqual([OLD, "", "0 b new False yes"].map(pending), Array(3).fill(["continues"]));
+        assert.deepEqual(pending(NEW), ["set revoked=7", "continues"]);
+    });
+
+    it("to simple does not begin again while a member restarts for it", () => {
+        assert.deepEqual(recorded("jwt,ttl=600s", "simple", "0 b new False yes", ["revoked 7"]), ["continues"]);
+    });
+
+    it("to JWTs is no revocation, nor is any other change", () => {
+        assert.deepEqual(recorded("simple", "jwt,ttl=600s", OLD), ["continues"]);
+        assert.deepEqual(recorded("jwt,ttl=300s", "jwt,ttl=600s", OLD), ["continues"]);
+        assert.deepEqual(recorded("simple", "simple", OLD), ["continues"]);
+    });
+});
+
 describe("a member after a revocation", () => {
     const REQUEST = ["restart 1 pod job", "lock 6 pod job"];
 

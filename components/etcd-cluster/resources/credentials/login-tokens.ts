@@ -41,7 +41,7 @@ export function registerTokenType(context: Context): pulumi.Output<EtcdAuthToken
 
 /** A member with simple tokens derives a token without a random part from each login at a member with JWTs. */
 const changeWarning = (type: EtcdAuthTokenType): string =>
-    `authTokenType changes to ${type}: while the members restart, password logins may fail, and anyone who can reach the client port can guess a valid token${type === "simple" ? ", until the members are restarted a second time" : ""}. Restrict access first. See docs/clients.md, 'Change the token type'.`;
+    `authTokenType changes to ${type}: while the members restart, password logins may fail, and anyone who can reach the client port can guess a valid token. ${type === "simple" ? "Each member restarts twice, which discards those tokens. " : ""}Restrict access first. See docs/clients.md, 'Change the token type'.`;
 
 /** etcd reads the lifetime of a JWT from ETCD_AUTH_TOKEN, and that of a simple token from ETCD_AUTH_TOKEN_TTL. */
 export function tokenVariables(

@@ -150,7 +150,7 @@ restart_in_pod() {
     # shellcheck disable=SC2086 # one word per ordinal
     if ! text_has_line "${ordinal:-none}" "$due"; then ordinal=$(restart_pick_next $due); fi
     if disruption_others_stay "$ordinal" && lock_take && cluster_state_ensure restart "$ordinal pod $POD_NAME"; then
-        log_status "restarting etcd in pod $SET_NAME-$ordinal, to end the watches of revoked access"
+        log_status "restarting etcd in pod $SET_NAME-$ordinal, to end revoked access"
     else
         log_status "waiting to restart etcd in pod $SET_NAME-$ordinal: $KUBE_ERROR"
     fi

@@ -7,6 +7,9 @@
 #   3  while the cluster is healthy, this Job holds the lock, and names one of the other members in `restart`
 #
 # member/reconcile/streams.sh is the members' side. With auth off, no access can be taken away.
+#
+# A change to simple tokens is a revocation too. From each login at a member with JWTs, the others derive a token without a random
+# part, and only a restart discards it.
 
 ROTATION=${ROTATION:-}                    # during a rotation, a fingerprint of the new root password
 
@@ -16,6 +19,17 @@ revocation_begin() {
     cluster_state_set revoked pending && cluster_state_read
 }
 
+# revocation_begin_for_tokens: begins a revocation while a pod is still to change to simple tokens. Fails with KUBE_ERROR.
+revocation_begin_for_tokens() {
+    if revocation_changes_tokens && [ -n "$(pods_outdated)" ]; then revocation_begin; fi
+}
+
+# revocation_changes_tokens: whether the newest revision has simple tokens, and this Job has seen a pod without them.
+revocation_changes_tokens() {
+    local simple='"name":"ETCD_AUTH_TOKEN", "value":"simple"'
+    grep -qsF "$simple" "$STATE_DIR/template-${REVISION:-}" && [ -n "$(grep -LF "$simple" "$STATE_DIR"/template-*)" ]
+}
+
 # revocation_is_pending: whether a revocation has begun, and is not known to be complete.
 revocation_is_pending() {
     [ "$(cluster_state_get revoked)" = pending ]
@@ -23,6 +37,7 @@ revocation_is_pending() {
 
 # revocation_is_unrecorded: whether revocation_record has work to do. The members rotate the root password by themselves.
 revocation_is_unrecorded() {
+    if revocation_changes_tokens && [ "$(pods_updated_uids | wc -l)" -lt "$STS_REPLICAS" ]; then return 1; fi
     revocation_is_pending || { [ "$AUTH" != off ] && [ -n "$ROTATION" ] && [ "$(cluster_state_get rotated)" != "$ROTATION" ]; }
 }
 

@@ -143,6 +143,10 @@ step() {
     if [ "$STS_REPLICAS" -eq 0 ]; then
         abort_with "StatefulSet $SET_NAME is scaled to 0, so nothing was changed in etcd, including its passwords and users. Keep the current settings and run pulumi up --refresh --target '**etcd:*:*Cluster**' to start the members and apply them"
     fi
+    if ! revocation_begin_for_tokens; then
+        log_status "waiting: $KUBE_ERROR"
+        return 1
+    fi
     if clients_reconcile_if_changed; then
         if members_are_unchanged && [ -z "$(revocation_members_due)" ]; then
             log_status "the client users are up to date, and no member needs a restart"
