@@ -22,7 +22,14 @@ for (const [script, outcome] of [
 ] as const) {
     describe(`${script}.sh with a volume`, () => {
         /** `denied` lists the permission tests that fail. They are stubbed, because root passes all of them. */
-        function run({ denied = "-w", entries = [] as string[], job = "volume", kube = ":", becomesWritable = false }) {
+        function run({
+            denied = "-w",
+            entries = [] as string[],
+            job = "volume",
+            kube = ":",
+            becomesWritable = false,
+            isSuspended = true,
+        }) {
             const shell = step(script, SAVED).has("work/snapshot.db", CONTENT);
             const volume = path.join(shell.folder, "volume");
             ["", ...entries].forEach((name) => fs.mkdirSync(path.join(volume, name)));
@@ -40,7 +47,7 @@ for (const [script, outcome] of [
                 sed 's/\\[ /permits /g' "$SCRIPTS_DIR/backup/lib/ownership.sh" >"$STATE_DIR/stubbed"
                 . "$STATE_DIR/stubbed"
                 event_emit() { :; }
-                kube() { echo "$*" >&3; ${kube}; }
+                kube() { if [ "$1" = get ]; then echo ${isSuspended}; else echo "$*" >&3; ${kube}; fi; }
                 delete_abandoned() { :; }
                 store_put() { echo writes; exit; }
                 ${COPY}`);
@@ -54,6 +61,10 @@ for (const [script, outcome] of [
 
         it("continues if the volume becomes writable while this pod has it", () => {
             assert.deepEqual(run({ becomesWritable: true }), [0, patch(false), "writes"]);
+        });
+
+        it("leaves the volume at once to a Job that is running already", () => {
+            assert.deepEqual(run({ isSuspended: false, becomesWritable: true }), outcome.toSpliced(1, 1));
         });
 
         it("never changes the ownership of a volume that is writable, unreadable or in use", () => {

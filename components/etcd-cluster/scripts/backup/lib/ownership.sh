@@ -10,9 +10,10 @@ ownership_is_needed() {
 
 # ownership_request: resumes the Job VOLUME_JOB, and succeeds if the volume soon becomes writable. Otherwise this pod must exit first:
 # the volume may attach to only one node, and the kubelet does not change a local volume that is in use. The Job then retries until it
-# has the volume to itself.
+# has the volume to itself. If it is retrying already, this pod does not wait, because a backup's attempts would leave it no gap.
 ownership_request() {
     local seconds
+    if [ "$(kube get job "$VOLUME_JOB" -o 'jsonpath={.spec.suspend}')" = false ]; then return 1; fi
     kube patch job "$VOLUME_JOB" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":false}}' >/dev/null ||
         step_fail store "cannot resume Job $VOLUME_JOB, which makes the empty volume writable: $KUBE_ERROR. If it was deleted, run pulumi up --refresh --target '**etcd:*:*Cluster**'"
     log "the volume is empty and not writable; Job $VOLUME_JOB gives it to this pod's group"
