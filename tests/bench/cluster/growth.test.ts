@@ -5,34 +5,42 @@ import { randomBytes, randomUUID } from "crypto";
 
 import { formatStamp } from "../../../archiver/contract";
 import { Bucket } from "../../support/bucket";
-import { exits } from "../../support/e2e/cli";
+import { cliOk, exits } from "../../support/e2e/cli";
 import { seed } from "../../support/e2e/data";
+import { loseDiskOf } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
 import { kubectl } from "../../support/e2e/kubectl";
 import { createOwnStack } from "../../support/e2e/own-project";
 import type { EtcdStack } from "../../support/e2e/stack";
 import { base64, call, login } from "../../support/shell/client";
+import { waitFor } from "../../support/shell/wait";
 
 const REPORT_MEMORY = `process.on("exit", () => console.error("peak", process.resourceUsage().maxRSS))`;
 /** The most operations that etcd accepts in a transaction. */
 const BATCH = 128;
+const PAUSED = 4;
 
 /** The seconds, and the command's peak memory in MB, for each feature and input. */
 const results = new Map<string, { seconds: number; megabytes?: number }[]>();
 
-async function time(what: string, stack: EtcdStack, line: string): Promise<void> {
+async function time(what: string, stack: EtcdStack, line: string, status = 0): Promise<void> {
     const began = performance.now();
-    const peak = /^peak (\d+)$/m.exec(await exits(0, stack, line))?.[1];
+    const peak = /^peak (\d+)$/m.exec(await exits(status, stack, line))?.[1];
     const result = { seconds: (performance.now() - began) / 1000, megabytes: peak ? Number(peak) / 1000 : undefined };
     results.set(what, [...(results.get(what) ?? []), result]);
     console.log(`      ${what}: ${result.seconds.toFixed(1)} s`);
 }
 
-async function timeCommands(input: string, stack: EtcdStack, commands: string[]): Promise<void> {
+async function timeCommands(input: string, stack: EtcdStack, commands: string[], status = 0): Promise<void> {
     const command = `node --import 'data:text/javascript,${REPORT_MEMORY}' node_modules/.bin/etcd-cluster`;
     for (const words of commands) {
-        const place = words.startsWith("rotate") ? "--stack test" : `-n ${stack.namespace}`;
-        await time(`${input}: ${words.replace(/ --(yes|overwrite)/, "")}`, stack, `${command} ${place} ${words}`);
+        const place = /^(rotate|migrate) /.test(words) ? "--stack test" : `-n ${stack.namespace}`;
+        await time(
+            `${input}: ${words.replace(/ --(yes|overwrite|size).*/, "")}`,
+            stack,
+            `${command} ${place} ${words}`,
+            status,
+        );
     }
 }
 
@@ -62,6 +70,15 @@ async function writeKeys({ endpoint, password }: EtcdView, count: number): Promi
         await call(endpoint, "kv/txn", { success }, token, 60_000);
     }
 }
+
+async function addData(stack: EtcdStack, factor: number): Promise<void> {
+    const view = await EtcdView.of(stack);
+    await writeKeys(view, 30_000 * factor);
+    await seed(view, 20 * factor, 30_000 * factor);
+}
+
+const declareClients = (count: number) =>
+    Object.fromEntries(Array.from({ length: count }, (_, n) => [`app${n}`, { access: [{ prefix: `/${n}/` }] }]));
 
 /** Adds that many copies of the cluster's newest backup to the store, with earlier times. */
 async function copyBackup(stack: EtcdStack, bucket: Bucket, count: number): Promise<void> {
@@ -95,10 +112,21 @@ describe("the time of each feature", () => {
     it("is measured for keys and values", () =>
         withStack({ storageSize: "3Gi" }, async (stack) => {
             for (const factor of [1, 10]) {
-                const view = await EtcdView.of(stack);
-                await writeKeys(view, 30_000 * factor);
-                await seed(view, 20 * factor, 30_000 * factor);
+                await addData(stack, factor);
                 await timeCommands("data", stack, DATA_COMMANDS);
+            }
+        }));
+
+    it("is measured for a recovery and a storage migration", () =>
+        withStack({ storageSize: "4Gi" }, async (stack) => {
+            for (const factor of [1, 10]) {
+                await addData(stack, factor);
+                await cliOk(stack, "snapshot save saved.db --overwrite");
+                await timeCommands("data", stack, ["report report.txt --overwrite", "snapshot upload saved.db"]);
+                await timeCommands("data", stack, [`migrate storage --size ${4000 - factor}Mi --yes`]);
+                await Promise.all([loseDiskOf(stack, 1), loseDiskOf(stack, 2)]);
+                await waitFor("the loss of the quorum", () => cliOk(stack, "recover --dry-run"), { limit: 180 });
+                await timeCommands("data", stack, ["recover --yes"]);
             }
         }));
 
@@ -115,15 +143,23 @@ describe("the time of each feature", () => {
     it("is measured for clients", () =>
         withStack({ replicas: 1 }, async (stack) => {
             for (const count of [6, 60]) {
-                const entries = Array.from({ length: count }, (_, n) => [
-                    `app${n}`,
-                    { access: [{ prefix: `/${n}/` }] },
-                ]);
-                await timeUpdate("clients: pulumi up that adds them", stack, { clients: Object.fromEntries(entries) });
+                await timeUpdate("clients: pulumi up that adds them", stack, { clients: declareClients(count) });
                 await time("clients: pulumi preview", stack, "pulumi preview");
                 const commands = ["status", "doctor", "access", "snapshot save saved.db --overwrite"];
                 await timeCommands("clients", stack, [...commands, "restore saved.db --dry-run"]);
                 await timeCommands("clients", stack, ["rotate root-password --yes"]);
+            }
+        }));
+
+    it("is measured for rotations", () =>
+        withStack({ replicas: 1 }, async (stack) => {
+            for (const count of [6, 60]) {
+                await stack.configureAll({ clients: declareClients(count) });
+                await stack.upped();
+                for (const rotation of ["rotate login app0 --yes", "rotate ca --yes"]) {
+                    await timeCommands("clients, until the pause", stack, [rotation], PAUSED);
+                    await timeCommands("clients, after the pause", stack, [rotation]);
+                }
             }
         }));
 
