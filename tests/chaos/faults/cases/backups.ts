@@ -1,20 +1,13 @@
 /** Faults during a backup. Neither a backup nor its failure may affect a member. */
 import assert from "node:assert/strict";
 
+import { backUp, createBackupClaim, ON_VOLUME } from "../../../support/e2e/backups";
 import { seed } from "../../../support/e2e/data";
 import { killContainer } from "../../../support/e2e/faults";
-import { kubectlWith } from "../../../support/e2e/kubectl";
 import { waitFor } from "../../../support/shell/wait";
 import type { Case } from "../case";
 import { podOf, restarted } from "../pods";
 import type { World } from "../world";
-
-const CLAIM = {
-    apiVersion: "v1",
-    kind: "PersistentVolumeClaim",
-    metadata: { name: "backups" },
-    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
-};
 
 /** `backup` is set later, because the PVC is created after the stack. */
 const SETTINGS = { replicas: 3 };
@@ -27,9 +20,11 @@ interface PodObject {
 /** Starts a backup, injects the fault as soon as `step` runs, and waits until the backup is verified anyway. */
 async function backedUp(world: World, job: string, step: string, fault: (pod: PodObject) => Promise<void>) {
     const { stack } = world;
-    await kubectlWith(JSON.stringify(CLAIM), "--namespace", stack.namespace, "apply", "-f", "-");
-    await stack.configureAll({ backup: { schedule: "0 0 1 1 *", volume: CLAIM.metadata.name } });
+    await createBackupClaim(stack);
+    await stack.configureAll({ backup: ON_VOLUME });
     await stack.upped();
+    // The first attempts on a new volume fail by themselves, and would hide the fault.
+    await backUp(stack, "first");
     await stack.kubectl("create", "job", job, `--from=cronjob/${stack.name}-backup`);
     const pod = await waitFor(
         `the step ${step}`,
