@@ -40,7 +40,7 @@ describe("the rollout exits immediately", () => {
         await cluster.waitFor("the rollout to wait", () => /waiting for the recovery from ordinal 1/.test(job.said));
         assert.deepEqual(await pods.stopping(), []);
         await Promise.all(cluster.pods.map((pod) => pod.api.set("up")));
-        await ends(1, /^refused to recover from ordinal 1: the cluster has a quorum.*pulumi config rm recoverFrom/);
+        await ends(1, /^refused to recover from ordinal 1: the cluster has a quorum.*Unset recoverFrom/);
     });
 
     it("when the StatefulSet is scaled to 0", async () => {
