@@ -134,7 +134,7 @@ export class FakePod {
             ...this.spec.shell,
             `/scripts/${this.spec.script}`,
         ];
-        // Log to a file: Node's pipes are sockets, which hooks cannot reopen through /proc/1/fd/2.
+        // Log to a file: Node's pipes are sockets, which hooks cannot reopen through /proc/1/fd/1.
         const log = fs.openSync(this.path("log"), "a");
         const container = spawn("unshare", [...namespaces, ...command], { env, stdio: ["ignore", log, log] });
         fs.closeSync(log);

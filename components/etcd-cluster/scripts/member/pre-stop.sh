@@ -15,8 +15,8 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/membership.sh"
 . "$SCRIPTS_DIR/member/leadership.sh"
 . "$SCRIPTS_DIR/member/scale-down.sh"
-# Kubernetes does not show a hook's output, so it goes to the container log.
-CONSOLE=${CONSOLE:-/proc/1/fd/2}
+# Kubernetes does not show a hook's output, so it goes to the container log. Process 1 discards its stderr in process_wait.
+CONSOLE=${CONSOLE:-/proc/1/fd/1}
 if (: >>"$CONSOLE") 2>/dev/null; then exec 2>>"$CONSOLE"; fi
 
 HOOK_BEGAN=$(clock_now)
