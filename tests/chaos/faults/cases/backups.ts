@@ -24,7 +24,7 @@ async function backedUp(world: World, job: string, step: string, fault: (pod: Po
     await stack.configureAll({ backup: ON_VOLUME });
     await stack.upped();
     // The first attempts on a new volume fail by themselves, and would hide the fault.
-    await backUp(stack, "first");
+    await backUp(stack, `before-${job}`);
     await stack.kubectl("create", "job", job, `--from=cronjob/${stack.name}-backup`);
     const pod = await waitFor(
         `the step ${step}`,
