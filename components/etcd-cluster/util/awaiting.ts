@@ -18,7 +18,7 @@ export async function known<T>(input: unknown): Promise<T | undefined> {
     return isUnresolved(value) ? undefined : (value as T);
 }
 
-/** Outside a preview, an output is unknown only if the engine has skipped its resource. */
+/** Outside a preview, an ID is unknown only if the engine has skipped its resource. */
 export const isUnknownInUpdate = async (output: pulumi.Output<unknown>): Promise<boolean> =>
     !pulumi.runtime.isDryRun() && pulumi.Output.isInstance((await awaitValue(output)).value);
 

@@ -40,25 +40,16 @@ export function trackChildren(
     };
 }
 
-/** A Stash that shows whether the engine has skipped it. Its own outputs do not, because the engine fills them from a dry run. */
-class Completion extends pulumi.CustomResource {
-    /** No provider returns this output. So it is undefined after a step, and unknown after a skipped one. That needs SDK 3.256. */
-    declare readonly absent: pulumi.Output<undefined>;
-
-    constructor(name: string, opts: pulumi.CustomResourceOptions) {
-        super("pulumi:index:Stash", name, { input: true, absent: undefined }, opts);
-    }
-}
-
 /**
  * The last resource is permanent, and `pulumi destroy --exclude-protected` keeps whatever a protected resource depends on.
  *
  * With `--continue-on-error`, the engine skips it after any failure. It would then delete the previous scripts and keys, which
  * running pods still mount, unless the program fails.
  */
-function registerLast({ name, parent }: Context, opts: pulumi.ResourceOptions): Completion {
-    const last = new Completion(`${name}-complete`, { parent, ...PERMANENT, ...opts });
-    pulumi.output(isUnknownInUpdate(last.absent)).apply((isSkipped) => {
+function registerLast({ name, parent }: Context, opts: pulumi.ResourceOptions): pulumi.Stash {
+    const last = new pulumi.Stash(`${name}-complete`, { input: true }, { parent, ...PERMANENT, ...opts });
+    // Only the ID shows that, because the engine fills the outputs of a skipped resource from a dry run.
+    pulumi.output(isUnknownInUpdate(last.id)).apply((isSkipped) => {
         if (isSkipped) {
             throw new pulumi.RunError(
                 `stopped despite --continue-on-error: the update of ${name} failed, and its pods may still need the scripts and keys that Pulumi would delete next. Fix the error and run pulumi up again.`,
