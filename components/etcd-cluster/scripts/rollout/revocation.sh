@@ -27,7 +27,7 @@ revocation_begin_for_tokens() {
 # revocation_changes_tokens: whether the newest revision has simple tokens, and this Job has seen a pod without them.
 revocation_changes_tokens() {
     local simple='"name":"ETCD_AUTH_TOKEN", "value":"simple"'
-    grep -qsF "$simple" "$STATE_DIR/template-${REVISION:-}" && [ -n "$(grep -LF "$simple" "$STATE_DIR"/template-*)" ]
+    grep -qsF "$simple" "$STATE_DIR/template-${REVISION:-}" && grep -LF "$simple" "$STATE_DIR"/template-* | grep -q .
 }
 
 # revocation_is_pending: whether a revocation has begun, and is not known to be complete.
