@@ -12,6 +12,7 @@ import { EtcdView } from "../../support/e2e/etcd";
 import { kubectl } from "../../support/e2e/kubectl";
 import { createOwnStack } from "../../support/e2e/own-project";
 import type { EtcdStack } from "../../support/e2e/stack";
+import { makeClusterAdmin } from "../../support/e2e/team";
 import { base64, call, login } from "../../support/shell/client";
 import { waitFor } from "../../support/shell/wait";
 
@@ -119,6 +120,8 @@ describe("the time of each feature", () => {
 
     it("is measured for a recovery and a storage migration", () =>
         withStack({ storageSize: "4Gi" }, async (stack) => {
+            // A storage migration creates a ClusterRole.
+            await makeClusterAdmin(stack.namespace);
             for (const factor of [1, 10]) {
                 await addData(stack, factor);
                 await cliOk(stack, "snapshot save saved.db --overwrite");
