@@ -169,6 +169,18 @@ describe("a change of the token type", () => {
         assert.deepEqual(pending(NEW), ["set revoked=7", "continues"]);
     });
 
+    it("to simple is also completed that late by a Job that has seen no pod with JWTs", () => {
+        const resumed = (pod: string) => recorded("simple", "simple", pod, ["revoked pending"]);
+        assert.deepEqual(["", "0 b new False yes"].map(resumed), Array(2).fill(["continues"]));
+        assert.deepEqual(resumed(NEW), ["set revoked=7", "continues"]);
+    });
+
+    it("does not delay a revocation that this Job begins in a cluster with simple tokens", () => {
+        const revokes = "clients_reconcile_if_changed() { revocation_begin && revocation_record && false; }";
+        const steps = recorded("simple", "simple", "0 b new False yes", [], revokes);
+        assert.deepEqual(steps, ["set revoked=pending", "set revoked=7", "continues"]);
+    });
+
     it("to simple does not begin again while a member restarts for it", () => {
         assert.deepEqual(recorded("jwt,ttl=600s", "simple", "0 b new False yes", ["revoked 7"]), ["continues"]);
     });

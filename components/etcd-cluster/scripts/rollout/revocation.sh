@@ -16,6 +16,7 @@ ROTATION=${ROTATION:-}                    # during a rotation, a fingerprint of 
 # revocation_begin: records that access is about to be taken away. Fails with KUBE_ERROR.
 revocation_begin() {
     if [ "$AUTH" = off ] || revocation_is_pending; then return 0; fi
+    : >"$STATE_DIR/revoking"
     cluster_state_set revoked pending && cluster_state_read
 }
 
@@ -24,10 +25,12 @@ revocation_begin_for_tokens() {
     if revocation_changes_tokens && [ -n "$(pods_outdated)" ]; then revocation_begin; fi
 }
 
-# revocation_changes_tokens: whether the newest revision has simple tokens, and this Job has seen a pod without them.
+# revocation_changes_tokens: whether the newest revision has simple tokens, and a pod may have run without them: this Job has seen one,
+# or has found a revocation that a lost pod of it may have begun for that.
 revocation_changes_tokens() {
     local simple='"name":"ETCD_AUTH_TOKEN", "value":"simple"'
-    grep -qsF "$simple" "$STATE_DIR/template-${REVISION:-}" && grep -LF "$simple" "$STATE_DIR"/template-* | grep -q .
+    grep -qsF "$simple" "$STATE_DIR/template-${REVISION:-}" || return 1
+    grep -LF "$simple" "$STATE_DIR"/template-* | grep -q . || { revocation_is_pending && [ ! -e "$STATE_DIR/revoking" ]; }
 }
 
 # revocation_is_pending: whether a revocation has begun, and is not known to be complete.
