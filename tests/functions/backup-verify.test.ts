@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 
 import { clock, FAILURE_HINT, SAVED, STEM, step } from "../support/shell/backup-step";
 
-/** Everything succeeds, except for the stubs that `code` replaces. `login` and `anonymous` are reads from the restored etcd. */
+/** Everything succeeds, except for the stubs that `code` replaces. `login` is a read from the restored etcd. */
 function runVerify(code = "") {
     const shell = step("backup/verify", { ...SAVED, keys: "5", stored: "11" }).has("secrets/root-password/password");
     const { status, out } = shell.run(`${clock(150)}
@@ -12,9 +12,8 @@ function runVerify(code = "") {
         etcdutl() { :; }
         etcd() { echo 'panic: bad page'; }
         kill() { :; }
-        etcdctl() { if [ -n "\${ETCDCTL_USER:-}" ]; then login; else anonymous; fi; }
+        etcdctl() { login; }
         login() { :; }
-        anonymous() { no 'user name is empty'; }
         compare_read_revision() { REVISION=27; }
         etcd_serving() { echo 0 1; }
         etcd_read_members() { CLUSTER=a1; }
@@ -80,24 +79,8 @@ describe("verifying the restored etcd", () => {
         );
     });
 
-    it("requires that an anonymous read is rejected", () => {
-        assert.deepEqual(
-            runVerify("anonymous() { :; }"),
-            refused(
-                "auth-off: auth is disabled in the snapshot, so a cluster restored from it would be unprotected. If that is intended, set auth to false",
-            ),
-        );
-    });
-
-    it("accepts an anonymous read if auth is turned off", () => {
-        assert.deepEqual(runVerify("AUTH=off; anonymous() { :; }"), verified());
-    });
-
-    it("does not count a timeout as a rejection of that read", () => {
-        assert.deepEqual(
-            runVerify("anonymous() { return 143; }"),
-            refused("restore: cannot check whether auth is enabled in the restored etcd: no answer from etcd in time"),
-        );
+    it("accepts data whose auth is still off, as in an adoption or before the update that turns it on", () => {
+        assert.deepEqual(runVerify("AUTH=on; etcdctl() { :; }"), verified());
     });
 
     it("fails when etcd reports no hash", () => {

@@ -72,7 +72,8 @@ describe("a cluster with the settings of a Bitnami installation", function () {
         await backUp(stack, "without-auth");
     });
 
-    it("requires the password once auth is on", async () => {
+    it("requires the password once auth is on, also after an update that takes a backup first", async () => {
+        await stack.configure({ replicas: 1 });
         await typed(stack, runbook("Turn authentication off", "docs/clients.md")[1]!);
         await assert.rejects(put(endpoint, "greeting", "changed"), /user name is empty/);
         const found = await readPrefix(endpoint, "greeting", await login(endpoint, PASSWORD));
