@@ -1,4 +1,5 @@
 /** What the cluster shows of the data that rollbacks have replaced. */
+import { unsavedRollbackOf } from "../../components/etcd-cluster/for-cli";
 import { newSnapshotName } from "../support/local-file";
 import { printable } from "../terminal/output";
 import type { Cluster } from "./cluster";
@@ -17,9 +18,8 @@ export function findSavedSafetyCopy({ state }: View, request: Pick<Request, "req
 
 /** The last rollback, if the cluster state shows that its safety copy is not saved. This needs no member to answer. */
 export function findUnsavedRollback(view: View): Pick<Request, "request"> | undefined {
-    const last = { request: view.state?.rollback ?? "" };
-    const isKept = view.state?.["safety-copy"]?.startsWith(`${requestedNonce(last)} `) ?? false;
-    return isKept && findSavedSafetyCopy(view, last) === undefined ? last : undefined;
+    const request = unsavedRollbackOf(view.state);
+    return request === undefined ? undefined : { request };
 }
 
 /** Whether the request has replaced data that is still only on the member's volume. */

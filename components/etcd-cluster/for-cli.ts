@@ -7,6 +7,7 @@ export * from "./contract/pod-report";
 export * from "./contract/reason-codes";
 export type * from "./contract/requests";
 export * from "./contract/restore-job";
+export * from "./contract/safety-copy";
 export * from "./contract/shared-constants";
 export * from "./contract/template-fields";
 export * from "./contract/version";

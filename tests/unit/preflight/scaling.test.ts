@@ -14,15 +14,16 @@ describe("an update of the StatefulSet", () => {
     interface Live {
         manager?: string;
         ready?: number[];
+        state?: Record<string, string>;
     }
 
     async function check(recorded: number, replicas: number, desired: number, live: Live = {}): Promise<void> {
-        const { manager = "kubectl", ready = [0, 1, 2, 3, 4] } = live;
+        const { manager = "kubectl", ready = [0, 1, 2, 3, 4], state: data } = live;
         const managedFields = [{ manager, fieldsV1: { "f:spec": { "f:replicas": {} } } }];
         const status = { conditions: [{ type: "Ready", status: "True" }] };
         const items = ready.map((ordinal) => ({ metadata: { name: `db-${ordinal}` }, status }));
         server.answer = ({ line }) =>
-            line.includes("/pods") ? { items } : { metadata: { managedFields }, spec: { replicas } };
+            line.includes("/pods") ? { items } : { metadata: { managedFields }, spec: { replicas }, data };
         const api = await apiServerOf({ kubeconfig: server.kubeconfig, context: "stub" });
         await checkScaling(api, { name: "db", namespace: "apps", recorded, desired });
     }
@@ -47,6 +48,17 @@ describe("an update of the StatefulSet", () => {
         await assert.rejects(check(5, 5, 3, { ready: [0, 3, 4] }), /no quorum.* not Ready: db-1, db-2\./);
         await assert.rejects(check(3, 3, 2, { ready: [0, 2] }), /not Ready: db-1\./);
         await assert.rejects(check(3, 3, 1, { ready: [1, 2] }), /not Ready: db-0\./);
+    });
+
+    it("is refused if a member that leaves has the only copy of the data from before a rollback", async () => {
+        const state = { rollback: "2 n backup-n.db", "safety-copy": "n file", "safety-saved": "earlier file" };
+        await assert.rejects(
+            check(3, 3, 1, { state }),
+            /only on the volume of db-2[^]*--safety-copy -n apps --name db/,
+        );
+        await check(5, 5, 3, { state });
+        await check(3, 3, 1, { state: { ...state, "safety-saved": "n file" } });
+        await check(3, 3, 1, { state, ready: [0, 1] });
     });
 
     it("may remove members that are down, and scale down a cluster that never started", async () => {

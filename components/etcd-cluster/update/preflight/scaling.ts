@@ -1,7 +1,9 @@
 /** Guards an update of the StatefulSet's size. Pulumi's preview compares it with the state, and does not see a `kubectl scale`. */
 import type { V1Pod, V1StatefulSet } from "@kubernetes/client-node";
 
-import { ordinalsOf } from "../../names";
+import type { ClusterState } from "../../contract/cluster-state";
+import { unsavedRollbackOf } from "../../contract/safety-copy";
+import { namesOf, ordinalsOf } from "../../names";
 import { membersOf, tryRequest, type ApiServer } from "../api/api-server";
 import { kubectlFor } from "../api/commands";
 
@@ -24,7 +26,7 @@ const isReady = ({ metadata, status }: V1Pod): boolean =>
     !metadata?.deletionTimestamp &&
     (status?.conditions ?? []).some((each) => each.type === "Ready" && each.status === "True");
 
-/** Refuses a change of size that the preview does not show, or that would end the quorum. */
+/** Refuses a change of size that the preview does not show, that would end the quorum, or that would take a safety copy away. */
 export async function checkScaling(api: ApiServer, resize: Resize): Promise<void> {
     const { name, namespace, recorded, desired } = resize;
     const set = await tryRequest(api.apps.readNamespacedStatefulSet({ name, namespace }));
@@ -36,8 +38,12 @@ export async function checkScaling(api: ApiServer, resize: Resize): Promise<void
         throw new Error(scaledOutsideError(api, resize, live));
     }
     if (live > desired) {
+        const pods = (await tryRequest(membersOf(api.core, namespace, name))) ?? [];
+        const ready = pods.filter(isReady).map(({ metadata }) => metadata!.name!);
         const remaining = ordinalsOf(desired).map((ordinal) => `${name}-${ordinal}`);
-        await refuseLossOfQuorum(api, resize, remaining);
+        refuseLossOfQuorum(resize, ready, remaining);
+        const leaving = ready.filter((pod) => !remaining.includes(pod));
+        await refuseUnsavedSafetyCopy(api, resize, leaving);
     }
 }
 
@@ -55,13 +61,22 @@ function scaledOutsideError(api: ApiServer, { name, namespace, recorded, desired
 }
 
 /** A Ready member has a leader, so the current members have a quorum. Without one, a smaller size stops nothing that serves. */
-async function refuseLossOfQuorum(api: ApiServer, { name, namespace }: Resize, remaining: string[]): Promise<void> {
-    const pods = (await tryRequest(membersOf(api.core, namespace, name))) ?? [];
-    const ready = pods.filter(isReady).map(({ metadata }) => metadata!.name);
+function refuseLossOfQuorum({ name, namespace }: Resize, ready: string[], remaining: string[]): void {
     const unready = remaining.filter((pod) => !ready.includes(pod));
     if (ready.length > 0 && unready.length >= remaining.length / 2) {
         throw new Error(
             `refused, no member was changed: with replicas ${remaining.length}, etcd would have no quorum, because these remaining members are not Ready: ${unready.join(", ")}. Repair them first, and run pulumi up again. To see how: etcd-cluster doctor -n ${namespace} --name ${name}`,
+        );
+    }
+}
+
+/** A member that is down cannot send its copy, so it may leave. Its PVC is kept. */
+async function refuseUnsavedSafetyCopy(api: ApiServer, { name, namespace }: Resize, leaving: string[]): Promise<void> {
+    const state = await tryRequest(api.core.readNamespacedConfigMap({ name: namesOf(name).clusterState, namespace }));
+    const holder = `${name}-${unsavedRollbackOf(state?.data as ClusterState | undefined)?.split(" ")[0]}`;
+    if (leaving.includes(holder)) {
+        throw new Error(
+            `refused, no member was changed: the data from before a rollback is still only on the volume of ${holder}, which would leave. Save it, and run pulumi up again:\n  etcd-cluster snapshot save before-rollback.db --safety-copy -n ${namespace} --name ${name}`,
         );
     }
 }
