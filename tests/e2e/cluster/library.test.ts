@@ -165,6 +165,8 @@ describe("a program that uses the component", () => {
         await waitFor("the member to return", isBack, { limit: 240, interval: 2000 });
 
         stack.program = program({});
-        assert.deepEqual(changes(await upped(stack)), []);
+        // The restore's template does not wait for the members, because it must also change while they have no quorum.
+        const reverted = changes(await upped(stack)).filter((change) => !change.endsWith(" etcd-restore-template"));
+        assert.deepEqual(reverted, []);
     });
 });
