@@ -159,8 +159,8 @@ describe("the program's manifests", () => {
         await assert.rejects(dryRun({ namespace, backup, helperResources: limits }), refused);
         const names = await dryRun({ namespace, backup, resources: limits, helperResources: limits });
         const pods = names.filter((name) => name.startsWith("pod/"));
-        // The pods of a member, the rollout, the backup metrics, a scheduled backup, six other backup Jobs and three templates.
-        assert.equal(pods.length, 13, names.join());
+        // The pods of a member, the rollout, the backup metrics, a scheduled backup, six other backup Jobs and two templates.
+        assert.equal(pods.length, 12, names.join());
     });
 
     it("are accepted by a real API server for arbitrary arguments that pass validation", async () => {
