@@ -5,6 +5,7 @@ import * as path from "path";
 
 import { IMAGES, otherTag } from "../../../tools/dev-cluster/kubernetes/images";
 import { ETCD, OTHER_ETCDS } from "../../../tools/toolchain/pins";
+import { backUp, createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";
 import { legacyManifests } from "../../support/e2e/plain-yaml";
 import { EtcdView } from "../../support/e2e/etcd";
 import { kubectlWith } from "../../support/e2e/kubectl";
@@ -128,6 +129,14 @@ async function keptAll({ client }: Old, url: string): Promise<void> {
     console.log(`      ${client.acknowledged.length} writes, longest write gap ${gap} s`);
 }
 
+async function backUpWithoutAuth(stack: EtcdStack): Promise<void> {
+    await createBackupClaim(stack);
+    await stack.configure({ backup: ON_VOLUME });
+    await stack.upped();
+    await backUp(stack, "adopted");
+    await stack.unset("backup");
+}
+
 /** The end of the guide. Asserts that the writes from before and during the adoption are still there. */
 async function upgradeAndTurnOnTls({ stack, client }: Old, plain: EtcdView): Promise<void> {
     await stack.unset("image");
@@ -166,6 +175,7 @@ describe("a plain-YAML StatefulSet", function () {
             await type(up);
             const view = await EtcdView.of(stack);
             await keptAll(old, view.endpoint);
+            await backUpWithoutAuth(stack);
             const [on] = runbook("Enable auth", DOCUMENT);
             await type(on!);
             await assert.rejects(keysOf(view.endpoint), /user name is empty/);

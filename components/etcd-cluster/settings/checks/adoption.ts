@@ -1,5 +1,4 @@
 /** Migration works only without TLS, and from one source cluster. */
-import type { Options } from "../options";
 import type { Key } from "../values/setting";
 import { conflict, warning, type FeatureCheck } from "./findings";
 
@@ -30,14 +29,14 @@ export const ADOPTION_CHECKS: FeatureCheck[] = [
             !/^3\.[45]\./.test(version) &&
             "adopt upgrades the existing members by at most one minor version. Use 3.4, or 3.5 if the members already run 3.4.",
     ),
-    warning(["adopt"], (options) => options.adopt && withoutAuth("adopt", options)),
+    warning(["adopt"], (options) => options.adopt && withoutAuth("adopt")),
     warning(
         ["joinExisting"],
         (options) =>
             options.joinExisting.length > 0 &&
-            `${withoutAuth("joinExisting", options)} Until then the peer port, which has no authentication, is also open to everyone. The new members hold votes of that cluster, so run etcd-cluster migrate back before pulumi destroy.`,
+            `${withoutAuth("joinExisting")} Until then the peer port, which has no authentication, is also open to everyone. The new members hold votes of that cluster, so run etcd-cluster migrate back before pulumi destroy.`,
     ),
 ];
 
-const withoutAuth = (key: Key, { layout }: Options): string =>
-    `${key} is set: if the existing cluster has no auth, anyone who can reach this one can read and write${layout.backup ? ", and backups fail" : ""}. Give your clients the password, then unset ${key} to enable auth.`;
+const withoutAuth = (key: Key): string =>
+    `${key} is set: if the existing cluster has no auth, anyone who can reach this one can read and write. Give your clients the password, then unset ${key} to enable auth.`;
