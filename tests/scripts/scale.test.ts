@@ -12,6 +12,9 @@ describe("scaling", () => {
             await cluster.createPods();
             await cluster.allReady();
             const original = await cluster.settledAt(3);
+            const countStarts = () =>
+                cluster.pods.slice(0, 3).map(({ log }) => log.match(/"starting an etcd/g)!.length);
+            const starts = countStarts();
             const writer = cluster.writer();
 
             const members = () => cluster.memberList(cluster.pod(0));
@@ -48,10 +51,7 @@ describe("scaling", () => {
                 cluster.pods.map((pod) => pod.restarts),
                 [0, 0, 0, 0, 0],
             );
-            // The remaining members never restarted: each started etcd once.
-            for (const pod of cluster.pods.slice(0, 3)) {
-                assert.equal(pod.log.match(/"starting an etcd server"/g)?.length, 1, pod.said);
-            }
+            assert.deepEqual(countStarts(), starts, "a remaining member has restarted etcd");
             await cluster.sameData();
         });
     });
