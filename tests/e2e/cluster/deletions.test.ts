@@ -57,7 +57,7 @@ async function restoreAfterSweep(stack: EtcdStack): Promise<void> {
     await waitFor("the archiver's first base", hasWindow, { limit: 300, interval: 5000 });
     await stack.kubectl("delete", "jobs", "--field-selector", "status.successful=0");
     const { problem, next } = await diagnosed(stack, "templates-missing");
-    assert.match(problem, /-backup-list, \S+-restore-template, \S+-replay-template/);
+    assert.match(problem, /-restore-template, \S+-backup-list, \S+-replay-template/);
     assert.match((await stack.upped()).text, /the Job \S+-restore-template was deleted/);
 
     await loseAllVolumes(stack);
