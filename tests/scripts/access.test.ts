@@ -66,7 +66,8 @@ describe("the component's service accounts", () => {
     before(async () => {
         const objects = await registeredObjects({ name: NAME, namespace: NAMESPACE });
         const rights = objects.filter(({ kind }) => /Role|RoleBinding|ServiceAccount/.test(String(kind)));
-        assert.equal(rights.length, 6);
+        // Three for each account, and the Role of the restore's template, which nobody has.
+        assert.equal(rights.length, 7);
         const namespaces = [NAMESPACE, "elsewhere"].map((name) => ({
             apiVersion: "v1",
             kind: "Namespace",
