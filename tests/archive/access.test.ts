@@ -125,7 +125,7 @@ describe("access", () => {
             `The client orders is locked out: the password of ${ORDERS} in etcd is no longer the one in the Secret db-client-orders.`,
         );
         assert.deepEqual(others, []);
-        assert.match(finding.advice!, /If it has leaked, replace it instead: etcd-cluster rotate login orders/);
+        assert.match(finding.advice!, /has leaked, replace it instead: etcd-cluster rotate login orders/);
         await run(0, "access --repair --dry-run");
         await enter(ORDERS, "another");
         await run(0, finding.next.replace("etcd-cluster ", ""), { atPrompt: async () => {} });
