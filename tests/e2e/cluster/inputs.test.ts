@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "crypto";
 
 import * as k8s from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
@@ -42,8 +42,12 @@ const tolerates: pulumi.ResourceTransform = ({ type, props, opts }) => {
     if (type !== "kubernetes:apps/v1:StatefulSet") {
         return undefined;
     }
-    props.spec.template.spec.tolerations = [{ key: "team", operator: "Exists" }];
-    return { props, opts };
+    // The engine passes a property that depends on another resource as an Output.
+    const spec = pulumi.output(props.spec).apply((plain) => {
+        plain.template.spec.tolerations = [{ key: "team", operator: "Exists" }];
+        return plain;
+    });
+    return { props: { ...props, spec }, opts };
 };
 
 const madeBy = ({ steps }: { steps: readonly { op: string; name: string }[] }) =>
