@@ -124,12 +124,13 @@ describe("comparing a backup with the members", () => {
 
 describe("verifying a rollback's safety copy", () => {
     /** The members reported hash 77 at revision 20, and stopped at 27. `atCompared` answers for revision 20. */
-    const verify = (atCompared: string, lastRevision = 27) =>
+    const verify = (atCompared: string, lastRevision = 27, stubs = "") =>
         runVerify(`
             printf '%s\\n' 'compared 20' 'compacted 5' 'hash 77' 'answered 3' 'agreed 3' 'last-revision ${lastRevision}' >>"$WORK_DIR/facts"
             etcd_serving() { :; }
             compare_read_revision() { REVISION=27 COMPACTED=5; }
-            compare_read_hash() { if [ "$2" = 20 ]; then ${atCompared}; else HASH=88 COMPACTED=5 NEWEST=27; fi; }`);
+            compare_read_hash() { if [ "$2" = 20 ]; then ${atCompared}; else HASH=88 COMPACTED=5 NEWEST=27; fi; }
+            ${stubs}`);
     const verifiedBy = (agreed: number) => ({ ...verified(), hash: 88, agreed });
 
     it("needs no live member, and records the hash at its own last revision", () =>
@@ -138,6 +139,14 @@ describe("verifying a rollback's safety copy", () => {
     it("claims no agreement after a compaction has made the hashes incomparable", () => {
         assert.deepEqual(verify("HASH=99 COMPACTED=9"), verifiedBy(0));
         assert.deepEqual(verify("CTL_ERROR='revision has been compacted'; return 1"), verifiedBy(0));
+    });
+
+    it("refuses a copy whose last revision cannot be read or hashed", () => {
+        for (const reader of ["compare_read_revision", "compare_read_member_hash"]) {
+            const { isVerified, verdict } = verify("HASH=77 COMPACTED=5", 27, `${reader}() { CTL_ERROR=gone; false; }`);
+            assert.equal(isVerified, false);
+            assert.match(verdict!, /^restore: cannot read the hash of the restored etcd: gone/);
+        }
     });
 
     for (const [what, atCompared, lastRevision, why] of [

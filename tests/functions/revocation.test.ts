@@ -141,6 +141,34 @@ describe("the rollout after a revocation", () => {
     });
 });
 
+describe("the record of a revocation", () => {
+    const succeeds = (shell: Shell, code: string, failing?: string): boolean =>
+        shell.succeeds(`cluster_state_read
+            cluster_state_set() { :; }; cluster_state_ensure() { :; }
+            ${failing ? `${failing}() { false; }` : ""}
+            ${code}`);
+
+    it("counts only once every write has worked, and was read back", () => {
+        assert.equal(succeeds(rollout([]), "revocation_begin"), true);
+        assert.equal(succeeds(rollout([]), "revocation_begin", "cluster_state_read"), false);
+        assert.equal(succeeds(rollout(["revoked pending"]), "revocation_record"), true);
+        for (const failing of ["cluster_state_set", "cluster_state_ensure", "cluster_state_read"]) {
+            assert.equal(succeeds(rollout(["revoked pending"]), "revocation_record", failing), false, failing);
+        }
+    });
+
+    it("is not due when a rotation has ended, or while auth is off", () => {
+        const isDue = (env: Record<string, string>) =>
+            succeeds(rollout(["rotated r1"], env), "revocation_is_unrecorded");
+        assert.equal(isDue({ ROTATION: "r2" }), true);
+        assert.deepEqual([isDue({}), isDue({ ROTATION: "r2", AUTH: "off" })], [false, false]);
+    });
+
+    it("restarts no member if only a member's answer is left of it", () => {
+        assert.deepEqual(rollout(["revoked-0 5"]).run("cluster_state_read; revocation_members_due").out, []);
+    });
+});
+
 describe("a change of the token type", () => {
     const template = (type: string) => `{"name":"ETCD_AUTH_TOKEN", "value":"${type}"}`;
     const [OLD, NEW] = ["0 a old True yes", "0 b new True yes"];
