@@ -1,4 +1,4 @@
-// backup/place.sh: single steps of the restore Job, with the steps around them stubbed.
+// backup/place.sh and its libraries: single steps of the restore Job, with the steps around them stubbed.
 import assert from "node:assert/strict";
 
 import { clock, step } from "../support/shell/backup-step";
@@ -52,6 +52,13 @@ describe("the start of a restore", () => {
         const check = "COMMANDED=yes LOGINS=new; rollback_check_members() { :; }; check_updates";
         assert.equal(run(check, "logins new").status, 0);
         assert.match(run(check, "logins old").verdict!, /a change to clients has not finished/);
+    });
+
+    it("says why it cannot tell that the users are unchanged, or how to get a new plan", () => {
+        const why = (exec: string) =>
+            run(`facts_set auth-revision 4; target_exec() { ${exec}; }; rollback_check_users || echo "$WHY"`).out;
+        assert.equal(why("KUBE_ERROR=down; false"), "set-1 does not answer: down");
+        assert.match(why("echo 'AuthRevision: 5'"), /For a new plan, run pulumi up$/);
     });
 
     it("is not held up by the safety copy of its own rollback", () => {
@@ -157,6 +164,11 @@ describe("the end of a restore", () => {
         const saved = ["safety-copy nonce store", "safety-saved nonce backup:b"];
         assert.equal(run(code, ...saved).out, "");
         assert.equal(run(code, ...saved, `recovered ${REQUEST}`).out, "delete");
+    });
+
+    it("does not take a safety copy for lost after a report that broke off", () => {
+        assert.equal(run("target_exec() { echo 'freeBytes 1'; }; safety_is_lost").status, 0);
+        assert.equal(run("target_exec() { echo 'freeBytes 1'; false; }; safety_is_lost").status, 1);
     });
 
     it("waits until the safety backup is recorded", () => {
