@@ -21,9 +21,9 @@ export async function assertReadable(stack: EtcdStack): Promise<void> {
 
     const start = await stack.kubectl("exec", pod, "-c", "etcd", "--", "cat", "/scripts/member/start.sh");
     assert.equal(start, scriptsFor("member")["member/start.sh"]!.trim());
-    // Measure compact JSON, as it is stored.
+    // Measure compact JSON, as it is stored. A second copy of either archive of scripts would add more than 350 kB.
     const state = JSON.stringify(JSON.parse(await stack.exported())).length;
-    assert.ok(state <= 1_000_000, `the stack's state is ${state} bytes`);
+    assert.ok(state <= 1_200_000, `the stack's state is ${state} bytes`);
     console.log(
         `      conditions on line ${conditions}, events on line ${events}, a pod ${bytes} bytes, the state ${state} bytes`,
     );
