@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { apiServerOf } from "../../../components/etcd-cluster/update/api/api-server";
 import { driftedPaths } from "../../../components/etcd-cluster/update/preflight/drift";
 import { checkScaling } from "../../../components/etcd-cluster/update/preflight/scaling";
-import { ApiServerStub } from "../../support/unit/api-server";
+import { ApiServerStub, failure } from "../../support/unit/api-server";
 
 describe("an update of the StatefulSet", () => {
     const server = new ApiServerStub();
@@ -15,15 +15,21 @@ describe("an update of the StatefulSet", () => {
         manager?: string;
         ready?: number[];
         state?: Record<string, string>;
+        /** The answer to the requests for one kind of object. */
+        failing?: [kind: string, answer: object];
     }
 
     async function check(recorded: number, replicas: number, desired: number, live: Live = {}): Promise<void> {
-        const { manager = "kubectl", ready = [0, 1, 2, 3, 4], state: data } = live;
+        const { manager = "kubectl", ready = [0, 1, 2, 3, 4], state: data, failing } = live;
         const managedFields = [{ manager, fieldsV1: { "f:spec": { "f:replicas": {} } } }];
         const status = { conditions: [{ type: "Ready", status: "True" }] };
         const items = ready.map((ordinal) => ({ metadata: { name: `db-${ordinal}` }, status }));
-        server.answer = ({ line }) =>
-            line.includes("/pods") ? { items } : { metadata: { managedFields }, spec: { replicas }, data };
+        server.answer = ({ line }) => {
+            if (failing && line.includes(`/${failing[0]}`)) {
+                return failing[1];
+            }
+            return line.includes("/pods") ? { items } : { metadata: { managedFields }, spec: { replicas }, data };
+        };
         const api = await apiServerOf({ kubeconfig: server.kubeconfig, context: "stub" });
         await checkScaling(api, { name: "db", namespace: "apps", recorded, desired });
     }
@@ -59,6 +65,23 @@ describe("an update of the StatefulSet", () => {
         await check(5, 5, 3, { state });
         await check(3, 3, 1, { state: { ...state, "safety-saved": "n file" } });
         await check(3, 3, 1, { state, ready: [0, 1] });
+    });
+
+    for (const kind of ["statefulsets", "pods", "configmaps"]) {
+        it(`does not scale down while the ${kind} cannot be read`, async () => {
+            const failing: Live["failing"] = [kind, failure(503, "ServiceUnavailable", "try later")];
+            await assert.rejects(
+                check(5, 5, 3, { failing }),
+                /cannot be checked: try later\.[^]*preflightChecks to false/,
+            );
+            await check(3, 3, 5, { failing });
+            await check(3, 3, 3, { failing });
+        });
+    }
+
+    it("may scale down after the StatefulSet or the cluster state was deleted", async () => {
+        await check(5, 5, 3, { failing: ["statefulsets", failure(404, "NotFound")] });
+        await check(5, 5, 3, { failing: ["configmaps", failure(404, "NotFound")] });
     });
 
     it("may remove members that are down, and scale down a cluster that never started", async () => {

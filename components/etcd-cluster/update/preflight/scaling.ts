@@ -4,7 +4,7 @@ import type { V1Pod, V1StatefulSet } from "@kubernetes/client-node";
 import type { ClusterState } from "../../contract/cluster-state";
 import { unsavedRollbackOf } from "../../contract/safety-copy";
 import { namesOf, ordinalsOf } from "../../names";
-import { membersOf, tryRequest, type ApiServer } from "../api/api-server";
+import { membersOf, rejectionOf, tryRequest, type ApiServer } from "../api/api-server";
 import { kubectlFor } from "../api/commands";
 
 export interface Resize {
@@ -29,7 +29,8 @@ const isReady = ({ metadata, status }: V1Pod): boolean =>
 /** Refuses a change of size that the preview does not show, that would end the quorum, or that would take a safety copy away. */
 export async function checkScaling(api: ApiServer, resize: Resize): Promise<void> {
     const { name, namespace, recorded, desired } = resize;
-    const set = await tryRequest(api.apps.readNamespacedStatefulSet({ name, namespace }));
+    const request = api.apps.readNamespacedStatefulSet({ name, namespace });
+    const set = await (recorded > desired ? readOrRefuse(request) : tryRequest(request));
     const live = set?.spec?.replicas;
     if (live === undefined || live === desired) {
         return;
@@ -38,13 +39,25 @@ export async function checkScaling(api: ApiServer, resize: Resize): Promise<void
         throw new Error(scaledOutsideError(api, resize, live));
     }
     if (live > desired) {
-        const pods = (await tryRequest(membersOf(api.core, namespace, name))) ?? [];
+        const pods = (await readOrRefuse(membersOf(api.core, namespace, name))) ?? [];
         const ready = pods.filter(isReady).map(({ metadata }) => metadata!.name!);
         const remaining = ordinalsOf(desired).map((ordinal) => `${name}-${ordinal}`);
         refuseLossOfQuorum(resize, ready, remaining);
         const leaving = ready.filter((pod) => !remaining.includes(pod));
         await refuseUnsavedSafetyCopy(api, resize, leaving);
     }
+}
+
+/** Undefined if the object does not exist. Any other failure is no evidence that members may leave. */
+async function readOrRefuse<T>(request: Promise<T>): Promise<T | undefined> {
+    const result = await tryRequest(request);
+    const rejection = await rejectionOf(request);
+    if (result === undefined && rejection?.reason !== "NotFound") {
+        throw new Error(
+            `refused, no member was changed: the scale-down cannot be checked: ${rejection?.message ?? "the API server does not answer"}. Run this again. If it still fails, and etcd-cluster doctor finds no problem, set preflightChecks to false for this update.`,
+        );
+    }
+    return result;
 }
 
 function scaledOutsideError(api: ApiServer, { name, namespace, recorded, desired }: Resize, live: number): string {
@@ -72,7 +85,7 @@ function refuseLossOfQuorum({ name, namespace }: Resize, ready: string[], remain
 
 /** A member that is down cannot send its copy, so it may leave. Its PVC is kept. */
 async function refuseUnsavedSafetyCopy(api: ApiServer, { name, namespace }: Resize, leaving: string[]): Promise<void> {
-    const state = await tryRequest(api.core.readNamespacedConfigMap({ name: namesOf(name).clusterState, namespace }));
+    const state = await readOrRefuse(api.core.readNamespacedConfigMap({ name: namesOf(name).clusterState, namespace }));
     const holder = `${name}-${unsavedRollbackOf(state?.data as ClusterState | undefined)?.split(" ")[0]}`;
     if (leaving.includes(holder)) {
         throw new Error(
