@@ -5,7 +5,7 @@ import { randomBytes, randomUUID } from "crypto";
 
 import { formatStamp } from "../../../archiver/contract";
 import { Bucket } from "../../support/bucket";
-import { cliOk, exits } from "../../support/e2e/cli";
+import { cli, cliOk, exits } from "../../support/e2e/cli";
 import { seed } from "../../support/e2e/data";
 import { loseDiskOf } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
@@ -128,7 +128,8 @@ describe("the time of each feature", () => {
                 await timeCommands("data", stack, ["report report.txt --overwrite", "snapshot upload saved.db"]);
                 await timeCommands("data", stack, [`migrate storage --size ${4000 - factor}Mi --yes`]);
                 await Promise.all([loseDiskOf(stack, 1), loseDiskOf(stack, 2)]);
-                await waitFor("the loss of the quorum", () => cliOk(stack, "recover --dry-run"), { limit: 180 });
+                const canRecover = async () => (await cli(stack, "recover --dry-run")).status === 0;
+                await waitFor("the loss of the quorum", canRecover, { limit: 180 });
                 await timeCommands("data", stack, ["recover --yes"]);
             }
         }));
