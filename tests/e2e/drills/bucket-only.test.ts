@@ -4,8 +4,8 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { Bucket } from "../../support/bucket";
-import { runWith } from "../../support/commands";
 import { backUp, restoreIntoNewStack } from "../../support/e2e/backups";
+import { cliOk } from "../../support/e2e/cli";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { EtcdView } from "../../support/e2e/etcd";
 import { kubectl } from "../../support/e2e/kubectl";
@@ -44,8 +44,7 @@ describe("an encrypted backup", () => {
                         stdout,
                     ),
                 );
-                const env = { ...stack.environment, KUBECONFIG: process.env.TEST_KUBECONFIG };
-                const { stdout: list } = await runWith(env, "backup", "--list", "--stack", "test");
+                const list = await cliOk(stack, "backup list");
                 assert.match(list, new RegExp(`namespace ${lost.namespace},.* 3\\.6\\.\\d+ `, "s"));
 
                 await stack.kubectl("delete", "secret", KEY_SECRET);
