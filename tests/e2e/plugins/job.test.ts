@@ -129,7 +129,7 @@ describe("stand-in Kubernetes provider: Jobs", function () {
         const made = await uid();
         for (const outcome of [failed, await stack.up()]) {
             assert.match(outcome.text, /Resource 'job' was created but failed to initialize/);
-            assert.match(outcome.text, /\[Pod .*job-.*\]: \[Error\] no quorum\n\t\*/);
+            assert.match(outcome.text, /\[Pod .*job-.*\]: \[Error\] no quorum\n\[/);
             assert.match(outcome.text, /\[BackoffLimitExceeded\] Job has reached the specified backoff limit/);
             assert.ok(!/PodFailed|timed out/.test(outcome.text), outcome.text);
         }
