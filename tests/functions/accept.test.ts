@@ -33,6 +33,26 @@ describe("an accepted volume", () => {
         assert.deepEqual(poll(volume().has("data/joining", "0")).out, [`cluster_state_set accepted-1 ${NONCE} 0`]);
     });
 
+    it("reports 0 if its database cannot be read", () => {
+        const { out } = poll(volume(), "etcdutl() { echo 'Error: invalid database, at page 3'; return 1; }");
+        assert.deepEqual(out, [`cluster_state_set accepted-1 ${NONCE} 0`]);
+    });
+
+    it("does nothing while the cluster state or the StatefulSet cannot be read", () => {
+        for (const code of ["CLUSTER_STATE_SEEN=no", "STS_SEEN=no"]) {
+            assert.deepEqual(poll(volume(...reports(9, 20, 9)), code), { out: [], said: "", request: undefined });
+        }
+    });
+
+    it("may claim the recovery only while acceptVolumes is set", () => {
+        const claims = (shell: Shell, request: string) =>
+            shell.succeeds(`wget() { return 1; }; cluster_state_read; REQUEST='${request}'; recovery_claim`);
+        assert.equal(claims(volume(), BEGINS), true);
+        const unset = volume().clusterState("formed c1");
+        assert.equal(claims(unset, BEGINS), false);
+        assert.deepEqual(unset.run("cluster_state_read; epoch_accepted_request").out, []);
+    });
+
     it("begins the recovery if it is the newest, or has the lowest ordinal among the newest", () => {
         assert.equal(poll(volume(...reports(9, 20, 20))).request, BEGINS);
         assert.equal(poll(volume(...reports(20, 20, 9))).request, undefined);

@@ -46,8 +46,10 @@ describe("a rolled-back volume", () => {
     });
 
     it("is not fenced once its data is superseded or a restore has begun", () => {
-        assert.deepEqual(awaitRollback(pod().has("state/superseded")).out, ["returns"]);
-        assert.deepEqual(awaitRollback(pod().has("data/restoring")).out, ["returns"]);
+        for (const name of ["state/superseded", "data/restoring"]) {
+            const shell = pod().has(name);
+            assert.deepEqual([awaitRollback(shell).out, shell.file("data/held")], [["returns"], undefined], name);
+        }
     });
 
     it("is not replaced before the ConfigMap and the StatefulSet were read", () => {

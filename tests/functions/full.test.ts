@@ -70,6 +70,10 @@ describe("etcd is not started", () => {
         }
     });
 
+    it("as a new cluster before the volume records that auth is off", () => {
+        assert.equal(plans("protect_mark() { return 1; }; bootstrap_plan 3"), "waits");
+    });
+
     it("with --force-new-cluster before the volume records that", () => {
         const launches = (name?: string) => {
             const shell = new Shell(START).has("state/plan", "restart\nset-0=url").has("data/recovering", "0 a");

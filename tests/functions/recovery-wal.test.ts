@@ -46,6 +46,43 @@ describe("applying the WAL for a recovery", () => {
         assert.deepEqual(apply("", shell), ["stops", undefined, undefined]);
         assert.deepEqual([shell.file("data/life"), shell.file("data/recovering")], ["0 a", undefined]);
     });
+
+    it("does not end before the volume records that auth is off", () => {
+        assert.deepEqual(apply(`etcdctl() { :; }\n${failing("protect_mark")}`), ["", "yes", undefined]);
+    });
+
+    it("does not finish with v2 keys before the volume records the new generation", () => {
+        const refusing = (name: string) => `mv() { [ "\${3##*/}" != ${name} ] && command mv "$@"; }`;
+        for (const code of [refusing("unnoted"), refusing("life"), failing("recovery_cancel")]) {
+            assert.deepEqual(
+                apply(code, survivor("yes").with({ ETCD_ENABLE_V2: "true" })),
+                ["", "yes", undefined],
+                code,
+            );
+        }
+    });
+});
+
+describe("the free space for a recovery", () => {
+    const lacksSpace = (shell: Shell, freeMB: number) =>
+        shell
+            .run(`df() { printf 'header\\nvolume 0 0 ${freeMB * 1024}\\n'; }; REQUEST='0 a'; preflight_obstacle`)
+            .out.some((line) => line.startsWith("the volume lacks"));
+
+    it("must hold a copy of the database and a WAL file", () => {
+        assert.deepEqual([lacksSpace(survivor(""), 64), lacksSpace(survivor(""), 65)], [true, false]);
+    });
+
+    it("need not hold the WAL file if etcd has preallocated one", () => {
+        for (const spare of ["0.tmp", "1.tmp"]) {
+            const shell = survivor("").has(`data/default.etcd/member/wal/${spare}`);
+            assert.deepEqual([lacksSpace(shell, 0), lacksSpace(shell, 1)], [true, false], spare);
+        }
+    });
+
+    it("does not matter with v2 keys, whose database is not copied", () => {
+        assert.equal(lacksSpace(survivor("").with({ ETCD_ENABLE_V2: "true" }), 0), false);
+    });
 });
 
 describe("restoring a member's own database", () => {
@@ -75,6 +112,40 @@ describe("restoring a member's own database", () => {
         assert.deepEqual(out, ["cluster_state_set previous-cluster-ids c0"]);
     });
 
+    it("records no cluster ID twice, and none that it does not know", () => {
+        for (const id of ["c1", ""]) {
+            assert.deepEqual(restore(survivor("applied").has("data/cluster-id", id)).out, [], id);
+        }
+    });
+
+    it("does not take the revision from a snapshot file with the database's name", () => {
+        const shell = survivor("applied").has("data/db");
+        restore(shell, `snapshot_check() { echo 'hash, 900, 1, 2 kB' >"$STATE_DIR/snapshot-status"; }`);
+        assert.match(shell.file(DATABASE)!, /--bump-revision=99993 /);
+    });
+
+    it("keeps data that was quarantined earlier, which may be unique", () => {
+        const shell = survivor("applied").has("data/set-aside/member/snap/db", "earlier");
+        restore(shell);
+        assert.equal(shell.file("data/set-aside/member/snap/db"), "earlier");
+        assert.match(shell.file(DATABASE)!, /--bump-revision/);
+    });
+
+    it("needs no step for auth if the original had it on, unless the v2 API is served", () => {
+        const marks = (env: Record<string, string>) => {
+            const shell = survivor("applied").with(env);
+            restore(shell);
+            return shell.file(UNPROTECTED);
+        };
+        assert.deepEqual([marks({}), marks({ ETCD_ENABLE_V2: "true" })], [undefined, "yes"]);
+    });
+
+    it("cancels the copy if the request was lost while the original is still whole", () => {
+        const shell = survivor("applied").clusterState("formed unknown");
+        assert.match(restore(shell).said, /the request was refused or withdrawn/);
+        assert.deepEqual([shell.file(DATABASE), shell.file("data/life")], ["original", undefined]);
+    });
+
     it("never cancels the copy once the original may be gone, even if the request was lost", () => {
         const shell = survivor("applied");
         restore(shell, "du() { kill -9 $$; }");
@@ -86,7 +157,9 @@ describe("restoring a member's own database", () => {
 
     for (const [what, code] of [
         ["fails", "restore() { echo 'Error: no space left on device'; return 1; }"],
+        ["fails halfway", 'restore() { mkdir "$DATA_ROOT/restored.part"; return 1; }'],
         ["is damaged", 'status() { [ "$1" = "$DATABASE" ]; }'],
+        ["would come from a damaged database", 'status() { [ "$1" != "$DATABASE" ]; }'],
     ]) {
         it(`keeps the original if the copy ${what}`, () => {
             const shell = survivor("applied");
