@@ -38,6 +38,10 @@ describe("the start of a restore", () => {
         assert.equal(run("read_cluster; facts_get life", `rollback ${REQUEST}`).out, "a1");
     });
 
+    it("prepares the data again if a restore has begun that is no rollback", () => {
+        assert.equal(run("read_cluster; facts_get life", `recovery-begun ${REQUEST}`).out, "a1");
+    });
+
     it("inherits the alarm only of its own request", () => {
         const serving = "etcd_serving() { echo 0; }; rollback_inherit_alarm() { echo inherits; }; read_cluster";
         assert.equal(run(serving, `recover-from ${REQUEST}`).out, "inherits");
@@ -52,6 +56,11 @@ describe("the start of a restore", () => {
         const check = "COMMANDED=yes LOGINS=new; rollback_check_members() { :; }; check_updates";
         assert.equal(run(check, "logins new").status, 0);
         assert.match(run(check, "logins old").verdict!, /a change to clients has not finished/);
+    });
+
+    it("lets an update roll back while it changes the clients, because its Job has the new ones", () => {
+        const check = "COMMANDED='' LOGINS=new; rollback_check_members() { :; }; check_updates";
+        assert.equal(run(check, "logins old").status, 0);
     });
 
     it("says why it cannot tell that the users are unchanged, or how to get a new plan", () => {

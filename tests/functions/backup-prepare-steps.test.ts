@@ -66,6 +66,13 @@ describe("root in the prepared data", () => {
 });
 
 describe("a source that the temporary etcd cannot use", () => {
+    it("is refused with the tested release of its minor version", () => {
+        const { verdict } = run(
+            "TESTED_VERSIONS='3.6.18 3.7.5'; bolt_minor_version() { echo 3.7; }; check_source_version",
+        );
+        assert.match(verdict, /Set version to 3\.7\.5 /);
+    });
+
     it("is refused with its minor version if no release of that is tested", () => {
         const { verdict } = run("bolt_minor_version() { echo 3.99; }; check_source_version");
         assert.match(verdict, /Set version to a release of 3\.99 /);
