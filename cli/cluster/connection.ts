@@ -2,6 +2,7 @@
 import { Connection } from "../../etcd-client/connection";
 import { Refusal } from "../terminal/errors";
 import type { Cluster } from "./cluster";
+import { membersToUse } from "./evidence";
 import { Forward } from "./forward";
 import { succeeding } from "./kubectl";
 import { leaderLast, type View } from "./view";
@@ -22,7 +23,7 @@ export const withMember = async <T>(view: View, work: (etcd: Connection) => Prom
 
 export async function readOwnAccess(view: View): Promise<Access> {
     const { cluster } = view;
-    const pod = leaderLast(view).find(({ report }) => report?.hasQuorum)?.name;
+    const pod = leaderLast({ members: membersToUse(view) })[0]?.name;
     if (pod === undefined) {
         throw new Refusal(`no member of ${cluster.name} confirms a quorum.`, cluster.command("doctor"));
     }

@@ -39,6 +39,13 @@ export const isLeaving = ({ pod, claim }: Member): boolean =>
 export const servingMembers = ({ members }: View): Member[] =>
     members.filter(({ report, pod }) => report?.hasQuorum && report.metrics && !pod?.metadata?.deletionTimestamp);
 
+/** The members to work with: those with a quorum. A pod that is being deleted would end the work, so it is the last resort. */
+export function membersToUse({ members }: Pick<View, "members">): Member[] {
+    const serving = members.filter(({ report }) => report?.hasQuorum);
+    const staying = serving.filter(({ pod }) => !pod?.metadata?.deletionTimestamp);
+    return staying.length > 0 ? staying : serving;
+}
+
 /** Whether the voters other than this member are known to be a majority that serves and stays. */
 export const quorumSurvives = (view: View, { name }: Member): boolean =>
     isServingQuorum(

@@ -6,6 +6,7 @@ import { failing } from "../support/shell/stubs";
 
 const DATABASE = "data/default.etcd/member/snap/db";
 const UNPROTECTED = "data/default.etcd/unprotected";
+const BEGUN = ["formed c2", "recover-from 0 a", "recovery-begun 0 a"];
 const survivor = (forced: string) =>
     new Shell(["member/start"])
         .has("data/recovering", "0 a")
@@ -13,7 +14,7 @@ const survivor = (forced: string) =>
         .has("data/cluster-id", "c2")
         .has("data/default.etcd/member/wal/0.wal")
         .has(DATABASE, "original")
-        .clusterState("formed c2", "previous-cluster-ids c1", "recover-from 0 a", "recovery-begun 0 a");
+        .clusterState(...BEGUN, "previous-cluster-ids c1");
 
 describe("applying the WAL for a recovery", () => {
     const apply = (code = "", shell = survivor("yes")) => {
@@ -113,9 +114,13 @@ describe("restoring a member's own database", () => {
     });
 
     it("records no cluster ID twice, and none that it does not know", () => {
-        for (const id of ["c1", ""]) {
-            assert.deepEqual(restore(survivor("applied").has("data/cluster-id", id)).out, [], id);
-        }
+        const recorded = (id: string) =>
+            restore(
+                survivor("applied")
+                    .clusterState(...BEGUN, "previous-cluster-ids c2 c1")
+                    .has("data/cluster-id", id),
+            ).out;
+        assert.deepEqual([recorded("c2"), recorded("")], [[], []]);
     });
 
     it("does not take the revision from a snapshot file with the database's name", () => {

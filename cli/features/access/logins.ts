@@ -1,6 +1,7 @@
 /** Tries the clients' logins. Each costs a member about 0.1 s of CPU, so many are spread over the members. */
 import type { Connection } from "../../../etcd-client/connection";
 import { withEtcd, type Access } from "../../cluster/connection";
+import { membersToUse } from "../../cluster/evidence";
 import type { View } from "../../cluster/view";
 
 export interface Login {
@@ -42,8 +43,8 @@ export async function findAccepted(view: View, access: Access, etcd: Connection,
         }
     };
     const tryOn = (member: Connection) => Promise.all(Array.from({ length: LOGINS_AT_ONCE }, () => tryInTurn(member)));
-    const others = view.members
-        .filter(({ name, report }) => report?.hasQuorum && name !== access.pod)
+    const others = membersToUse(view)
+        .filter(({ name }) => name !== access.pod)
         .slice(0, Math.floor(logins.length / LOGINS_PER_MEMBER));
     await Promise.all([tryOn(etcd), ...others.map(({ name }) => withEtcd({ ...access, pod: name }, tryOn))]);
     return accepted;

@@ -3,6 +3,7 @@ import type { Command } from "commander";
 
 import { SHELL, ETCDCTL } from "../../../components/etcd-cluster/for-cli";
 import { execArguments, type Cluster } from "../../cluster/cluster";
+import { membersToUse } from "../../cluster/evidence";
 import { waitForExit } from "../../cluster/kubectl";
 import { isUnasked, memberAt, readViewOfAnyVersion, type Member, type View } from "../../cluster/view";
 import { add, memberOption } from "../../command-line";
@@ -68,7 +69,7 @@ export function readsInput(args: string[]): boolean {
 export function bestMember({ members, cluster }: View): Member {
     const unasked = members.filter(isUnasked);
     const member =
-        members.find(({ report }) => report?.hasQuorum) ??
+        membersToUse({ members })[0] ??
         unasked.find(({ isReady }) => isReady) ??
         members.find(({ report }) => report?.metrics) ??
         unasked[0];

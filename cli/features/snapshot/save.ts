@@ -7,6 +7,7 @@ import { receiveSnapshot, SNAPSHOT_WRITING } from "../../../etcd-client/snapshot
 import { checkSnapshot, receiveFile, reportingProgress, type Snapshot } from "../../backups/snapshot-file";
 import { execArguments, type Cluster } from "../../cluster/cluster";
 import { withEtcd, type Access } from "../../cluster/connection";
+import { membersToUse } from "../../cluster/evidence";
 import { succeeding } from "../../cluster/kubectl";
 import { isUnasked, readViewOfAnyVersion, memberAt, type Member, type View } from "../../cluster/view";
 import { removingAfterwards, refuseToReplace, type OverwriteOptions } from "../../support/local-file";
@@ -84,8 +85,8 @@ async function download(file: string, bytes: number, receive: (output: Writable)
 }
 
 /** Prefers a follower, to spare the leader. */
-function chooseSnapshotSource({ members }: View): Member | undefined {
-    const serving = members.filter(({ report }) => report?.hasQuorum);
+export function chooseSnapshotSource({ members }: View): Member | undefined {
+    const serving = membersToUse({ members });
     const follower = serving.find(({ report }) => report?.metrics?.role === "follower");
     const unasked = members.filter(isUnasked);
     return follower ?? serving[0] ?? unasked.find(({ isReady }) => isReady) ?? unasked[0];

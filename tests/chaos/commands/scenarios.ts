@@ -41,8 +41,9 @@ async function restoring(stack: EtcdStack, save: (revision: number) => Promise<s
     const { header } = JSON.parse(await cliOk(stack, `etcdctl -- put /kept/key ${value} -w json`));
     const words = await save(header.revision);
     await cliOk(stack, "etcdctl -- put /kept/key mistake");
-    const read = () => cliOk(stack, "etcdctl -- get /kept/key --print-value-only");
-    return { words, isDone: async () => (await read()) === `${value}\n` };
+    // An update that runs beside the command may restart the member in the middle of a read.
+    const get = () => cliOk(stack, "etcdctl -- get /kept/key --print-value-only");
+    return { words, isDone: async () => (await get().catch(get)) === `${value}\n` };
 }
 
 const fromBackup = (stack: EtcdStack) =>
