@@ -34,6 +34,21 @@ async function joins(world: World): Promise<void> {
 
 let requests = 0;
 
+const quarantine = ({ cluster }: World) => cluster.pod(1).path("data", "set-aside");
+
+async function recovers(world: World): Promise<void> {
+    const { cluster } = world;
+    const lost = cluster.pod(0);
+    await lost.vanish();
+    lost.wipeData();
+    const request = `1 request-${++requests}`;
+    await cluster.ask(request);
+    await lost.create();
+    await cluster.waitFor("a new recovery generation", () => cluster.pod(1).file("data/life") === request);
+    world.expectAnotherIdentity();
+    await world.settled(2);
+}
+
 export const SCENARIOS: Scenario[] = [
     {
         id: "alone",
@@ -124,19 +139,25 @@ export const SCENARIOS: Scenario[] = [
         size: 2,
         quiet: true,
         struck: [1],
-        prepare: (world) => world.healthy(2),
-        run: async (world) => {
-            const { cluster } = world;
-            const lost = cluster.pod(0);
-            await lost.vanish();
-            lost.wipeData();
-            const request = `1 request-${++requests}`;
-            await cluster.ask(request);
-            await lost.create();
-            await cluster.waitFor("a new recovery generation", () => cluster.pod(1).file("data/life") === request);
-            world.expectAnotherIdentity();
-            await world.settled(2);
+        prepare: async (world) => {
+            await world.healthy(2);
+            // The previous run has left it.
+            fs.rmSync(quarantine(world), { recursive: true, force: true });
         },
+        run: recovers,
+    },
+    {
+        id: "second-recovery",
+        title: "the same recovery on a volume that has quarantined data, which is kept in place of the original",
+        size: 2,
+        besides: "recovery",
+        quiet: true,
+        struck: [1],
+        prepare: async (world) => {
+            await world.healthy(2);
+            fs.mkdirSync(quarantine(world), { recursive: true });
+        },
+        run: recovers,
     },
     {
         id: "restore",
