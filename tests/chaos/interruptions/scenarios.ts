@@ -171,7 +171,8 @@ export const SCENARIOS: Scenario[] = [
             const [lost, named] = [cluster.pod(0), cluster.pod(1)];
             const file = named.path("data", "snapshot.db");
             fs.rmSync(file, { force: true });
-            await cluster.etcdctl(named, ["snapshot", "save", file]);
+            // The kill can come already now, if its point is in the member's regular checks.
+            await cluster.waitFor("a snapshot", () => cluster.etcdctl(named, ["snapshot", "save", file]));
             await lost.vanish();
             lost.wipeData();
             const request = `1 request-${++requests} snapshot.db`;
