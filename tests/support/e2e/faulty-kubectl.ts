@@ -31,15 +31,15 @@ export const failingAt = (stack: EtcdStack, pattern: string): EtcdStack => wrapp
 export const killedAfter = (stack: EtcdStack, pattern: string): EtcdStack =>
     wrapped(stack, `${pattern}) "$@"; kill -KILL $PPID; exit ;;`);
 
-/** Calls that change something. An exec with input uploads a file or writes keys. */
+/** Calls that change something. An exec with input uploads a file, and a port-forward may carry writes. */
 const CHANGES =
-    "create,replace,patch,delete,scale,member remove,unprotect,destroy,compact,defrag,disarm,exec --stdin,up,config set,config set-all,config rm,config rm-all"
+    "create,replace,patch,delete,scale,member remove,unprotect,destroy,compact,defrag,disarm,exec --stdin,port-forward,up,config set,config set-all,config rm,config rm-all"
         .split(",")
         .map((words) => `*" ${words} "*`)
         .join("|");
 
-/** Runs the real program, and passes on the signal that it gets when the command dies during another call. */
-const CALL = `exec 3<&0; "$@" <&3 & trap 'kill -INT $!; wait; exit 130' INT; wait $!`;
+/** Runs the real program, and passes on its signals: INT when the command dies during another call, TERM to end a port-forward. */
+const CALL = `exec 3<&0; "$@" <&3 & trap 'kill -INT $!; wait; exit 130' INT; trap 'kill $!' TERM; wait $!`;
 
 /** Kills the command right after its nth changing call, if it makes that many. */
 export function killedAfterChange(stack: EtcdStack, n: number): { stack: EtcdStack; hasKilled(): boolean } {
