@@ -107,6 +107,62 @@ describe("liveness", () => {
         }
     });
 
+    describe("of an etcd that does not answer while it reads its database for a hash", () => {
+        /** Probes at each time, with the page faults by then, and returns the exit statuses. */
+        const statuses = (each: [time: number, faults: number | string][], code = "") => {
+            const shell = pod("running");
+            const silent = `timeout() { false; }; etcd_http_get() { false; }; pidof() { echo 7; }; ${code}`;
+            return each.map(
+                ([time, faults]) =>
+                    shell.run(`${silent}\npage_faults() { echo ${faults}; }; clock_read() { NOW=${time}; }; main`)
+                        .status,
+            );
+        };
+
+        it("passes for ten minutes, once two probes have seen it read", () => {
+            assert.deepEqual(
+                statuses([
+                    [980, 500],
+                    [1000, 600],
+                    [1599, 700],
+                    [1600, 800],
+                ]),
+                [1, 0, 0, 1],
+            );
+        });
+
+        it("fails once the reads stop, or cannot be counted", () => {
+            assert.deepEqual(
+                statuses([
+                    [980, 500],
+                    [1000, 600],
+                    [1020, 699],
+                    [1040, ""],
+                    [1060, 900],
+                ]),
+                [1, 0, 1, 1, 1],
+            );
+        });
+
+        it("fails if it reads only because it is almost out of memory", () => {
+            assert.deepEqual(
+                statuses(
+                    [
+                        [980, 500],
+                        [1000, 9000],
+                    ],
+                    "memory_hint() { echo full; }",
+                ),
+                [1, 1],
+            );
+        });
+
+        it("counts the major page faults of the process", () => {
+            const { out } = pod().run(`page_faults ${process.pid}`);
+            assert.ok(Math.abs(Number(out[0]) - process.resourceUsage().majorPageFault) < 100, out[0]);
+        });
+    });
+
     it("passes while etcd is waiting or has just started", () => {
         for (const phase of [undefined, "waiting", "starting"]) {
             assert.deepEqual(probe("live", pod(phase), []), [0], phase);

@@ -28,7 +28,7 @@ READYZ_SECONDS=7         # just below the kubelet's timeout of 8 s
 SLOW_READYZ_SECONDS=4    # after a slower answer, the alarm checks would not fit into the kubelet's timeout
 LIVEZ_SECONDS=4          # leaves HTTP_SECONDS of the kubelet's 8 s for the check for a rebuild
 IDLE_START_SECONDS=300   # a starting etcd that uses no CPU for this long hangs; a WAL replay always uses some
-REBUILD_SECONDS=600      # a defragmentation or an incoming snapshot, during which /livez does not answer
+REBUILD_SECONDS=600      # a defragmentation, an incoming snapshot or a hash, during which /livez does not answer
 DISK_STALL_SECONDS=4     # two polls without any progress; a disk that is merely slow still completes writes
 
 # Starting and joining.

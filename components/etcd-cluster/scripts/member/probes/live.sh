@@ -11,6 +11,8 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/pod.sh"
 . "$SCRIPTS_DIR/lib/etcd.sh"
 
+READING_FAULTS=100      # per probe. A hung etcd may still load a few pages of its program
+
 # cpu_ticks PID: prints the CPU time of that process, in hundredths of a second.
 cpu_ticks() {
     awk '{ print $14 + $15 }' "/proc/$1/stat" 2>/dev/null
@@ -33,10 +35,30 @@ is_hung() {
     return 1
 }
 
-# is_rebuilding: whether etcd is defragmenting or applying a snapshot from the leader, for at most REBUILD_SECONDS. Meanwhile
-# etcd serves only metrics.
+# page_faults PID: prints how often that process has waited for a page from disk.
+page_faults() {
+    awk '{ print $12 }' "/proc/$1/stat" 2>/dev/null
+}
+
+# is_reading: whether etcd has read its database from disk since the last probe that it failed. It answers nothing, often not even
+# metrics, while it hashes its data for a backup or a corruption check. That takes minutes if the page cache has lost the database.
+is_reading() {
+    local pid before faults
+    pid=$(pidof etcd) || return 1
+    before=$(file_read "$STATE_DIR/page-faults")
+    faults=$(page_faults "${pid%% *}")
+    file_write "$STATE_DIR/page-faults" "$faults"
+    text_is_number "$before" && [ $((${faults:-0} - before)) -ge "$READING_FAULTS" ] && [ -z "$(memory_hint)" ]
+}
+
+# is_rebuilding: whether etcd is defragmenting or applying a snapshot from the leader. Meanwhile it serves only metrics.
 is_rebuilding() {
-    if ! etcd_http_get "$LOCAL_METRICS_URL/metrics" | grep -qE '^(etcd_disk_defrag_inflight|etcd_server_snapshot_apply_in_progress_total) 1$'; then
+    etcd_http_get "$LOCAL_METRICS_URL/metrics" | grep -qE '^(etcd_disk_defrag_inflight|etcd_server_snapshot_apply_in_progress_total) 1$'
+}
+
+# is_busy: whether etcd is silent because it works on its database, for at most REBUILD_SECONDS.
+is_busy() {
+    if ! is_reading && ! is_rebuilding; then
         rm -f "$STATE_DIR/rebuilding"
         return 1
     fi
@@ -64,7 +86,7 @@ main() {
         running)
             if timeout "$LIVEZ_SECONDS" wget -q -O /dev/null "$LOCAL_METRICS_URL/livez" 2>/dev/null; then
                 if [ -e "$STATE_DIR/rebuilding" ]; then rm -f "$STATE_DIR/rebuilding"; fi
-            elif ! is_rebuilding; then
+            elif ! is_busy; then
                 echo "etcd's /livez does not answer$(memory_hint)"
                 exit 1
             fi
