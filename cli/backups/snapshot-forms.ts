@@ -27,11 +27,15 @@ const MAGIC = 0xed0cdaed;
 const GZIP = "1f8b";
 const ZIP = "504b0304";
 
+export function requireFile(file: string, ...advice: string[]): void {
+    if (!fs.statSync(file, { throwIfNoEntry: false })?.isFile()) {
+        throw new UsageError([`${file} is not a file.`, ...advice].join(" "));
+    }
+}
+
 /** A compressed file is refused as soon as it has given more than `maxBytes`. */
 export async function openSnapshot(file: string, maxBytes = Infinity): Promise<PlainSnapshot> {
-    if (!fs.statSync(file, { throwIfNoEntry: false })?.isFile()) {
-        throw new UsageError(`${file} is not a file. A source in the store starts with backup:, as in backup:latest.`);
-    }
+    requireFile(file);
     const start = (await readBytes(file, 0, 4)).toString("hex");
     const isPacked = start.startsWith(GZIP) || start === ZIP;
     let path = isPacked ? await unpack(file, start === ZIP, maxBytes) : file;

@@ -35,7 +35,7 @@ export async function locateInState(stack: Stack, state: State, { name, namespac
         throw new NoCluster(
             state.needsSecrets
                 ? `the cluster's namespace is a secret that Pulumi cannot decrypt. ${NEEDS_PASSPHRASE}`
-                : "the stack has no etcd cluster. Choose another stack with --stack. For a cluster of another program, rotate and migrate take --print.",
+                : "the stack has no etcd cluster. Create it with pulumi up, or choose another stack with --stack. For a cluster of another program, rotate and migrate take --print.",
         );
     }
     const matching = all.filter(

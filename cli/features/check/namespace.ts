@@ -31,7 +31,9 @@ export async function createNamespace(cluster: Cluster, { commonLabels, commonAn
             throw new Refusal(`${message}\nThe check needs permission to create and delete a namespace.`);
         }
         // A call that was interrupted or timed out may have taken effect.
-        await deleteNamespace(cluster);
+        await deleteNamespace(cluster).catch((leftover: Error) => {
+            throw new Error(`${message}\n${leftover.message}`);
+        });
         throw error;
     }
 }

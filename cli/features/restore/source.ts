@@ -1,7 +1,7 @@
 /** What the user has asked to restore. */
 import { pointSelector } from "../../../components/etcd-cluster/for-cli";
 import { relativeSelector } from "../../backups/archiver";
-import { openSnapshot, type PlainSnapshot } from "../../backups/snapshot-forms";
+import { openSnapshot, requireFile, type PlainSnapshot } from "../../backups/snapshot-forms";
 import type { Cluster } from "../../cluster/cluster";
 import { UsageError } from "../../terminal/errors";
 
@@ -20,6 +20,7 @@ export interface Source {
 export async function openSource(cluster: Cluster, given: string | undefined, maxBytes: number): Promise<Source> {
     const [, prefix, text = ""] = /^\s*(backup|archive):(.*)/is.exec(given ?? "backup:latest") ?? [];
     if (prefix === undefined) {
+        requireFile(given!, "A source in the store starts with backup:, as in backup:latest.");
         const snapshot = await openSnapshot(given!, maxBytes);
         return {
             given,
