@@ -103,7 +103,7 @@ export const DESTROY_AND_RECREATE: Case[] = [
             assert.equal(await formed(world), "unknown", "a new cluster was bootstrapped while the old data exists");
             await world.stack.configure({ recoverFrom: 3 });
             await revived(world);
-            await renewed(world, [0, 1, 2, 4]);
+            await renewed(world, [0, 1, 2, 3, 4]);
             await world.stack.unset("recoverFrom");
             await world.stack.upped();
         },
@@ -139,7 +139,7 @@ export const DESTROY_AND_RECREATE: Case[] = [
             await assert.rejects(stack.resumeUp(), /the kept volumes have no quorum/);
             await stack.configure({ recoverFrom: 3 });
             await revived(world);
-            await renewed(world, [0, 1, 2, 4]);
+            await renewed(world, [0, 1, 2, 3, 4]);
             await stack.unset("recoverFrom");
             await stack.upped();
         },
