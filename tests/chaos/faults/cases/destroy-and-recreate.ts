@@ -104,6 +104,7 @@ export const DESTROY_AND_RECREATE: Case[] = [
             await world.stack.configure({ recoverFrom: 3 });
             await revived(world);
             await renewed(world, [0, 1, 2, 3, 4]);
+            await world.renamed();
             await world.stack.unset("recoverFrom");
             await world.stack.upped();
         },
@@ -140,6 +141,7 @@ export const DESTROY_AND_RECREATE: Case[] = [
             await stack.configure({ recoverFrom: 3 });
             await revived(world);
             await renewed(world, [0, 1, 2, 3, 4]);
+            await world.renamed();
             await stack.unset("recoverFrom");
             await stack.upped();
         },
