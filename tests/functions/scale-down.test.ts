@@ -113,51 +113,52 @@ describe("a surplus member", () => {
 });
 
 describe("a scale-down", () => {
-    it("keeps a quorum at every step, for every size and whichever departing members are dead", () => {
-        // Up to seven members. The dead ones are none, the highest or the lowest departing members, as many as a quorum tolerates.
-        const { out, said } = new Shell(["member/start"]).run(
-            `etcd_ask_others() { VOTER=any; }
-            etcd_read_members() { :; }
-            etcd_serves() { case " $DEAD " in *" $1 "*) return 1 ;; esac; }
-            etcd_ctl() {
-                LIST=$(printf '%s\\n' "$LIST" | grep -v "^$4,")
-                local voters=0 serving=0 line i
-                for i in $(printf '%s\\n' "$LIST" | membership_to_ordinals | cut -d ' ' -f 1); do
-                    voters=$((voters + 1))
-                    if etcd_serves "$i"; then serving=$((serving + 1)); fi
-                done
-                if [ "$serving" -le $((voters / 2)) ]; then echo "$CASE: no quorum without $4"; fi
-            }
-            members() {
-                local i
-                for i in $(pod_ordinals "$1"); do echo "a$i, started, set-$i, http://set-$i.svc:2380, http://set-$i.svc:2379, false"; done
-            }
-            try() {
-                local step=0
-                CASE="$1 to $2, dead: $3, by $4" DEAD=$3 STS_REPLICAS=$2
-                LIST=$(members "$1")
-                while [ "$step" -lt 9 ] && scale_down_choose_next "$2"; do
-                    membership_remove any "$LEAVER_ID" 2>/dev/null || echo "$CASE: $CTL_ERROR"
-                    step=$((step + 1))
-                done
-                echo "$CASE: $(printf '%s\\n' "$LIST" | membership_to_ordinals | cut -d ' ' -f 1 | tr '\\n' ' ')"
-            }
-            for n in 2 3 4 5 6 7; do
+    for (const size of [2, 3, 4, 5, 6, 7]) {
+        it(`keeps a quorum at every step down from ${size}, whichever departing members are dead`, () => {
+            // The dead ones are none, the highest or the lowest departing members, as many as a quorum tolerates.
+            const { out, said } = new Shell(["member/start"]).run(
+                `etcd_ask_others() { VOTER=any; }
+                etcd_read_members() { :; }
+                etcd_serves() { case " $DEAD " in *" $1 "*) return 1 ;; esac; }
+                etcd_ctl() {
+                    LIST=$(printf '%s\\n' "$LIST" | grep -v "^$4,")
+                    local voters=0 serving=0 line i
+                    for i in $(printf '%s\\n' "$LIST" | membership_to_ordinals | cut -d ' ' -f 1); do
+                        voters=$((voters + 1))
+                        if etcd_serves "$i"; then serving=$((serving + 1)); fi
+                    done
+                    if [ "$serving" -le $((voters / 2)) ]; then echo "$CASE: no quorum without $4"; fi
+                }
+                members() {
+                    local i
+                    for i in $(pod_ordinals "$1"); do echo "a$i, started, set-$i, http://set-$i.svc:2380, http://set-$i.svc:2379, false"; done
+                }
+                try() {
+                    local step=0
+                    CASE="$1 to $2, dead: $3, by $4" DEAD=$3 STS_REPLICAS=$2
+                    LIST=$(members "$1")
+                    while [ "$step" -lt 9 ] && scale_down_choose_next "$2"; do
+                        membership_remove any "$LEAVER_ID" 2>/dev/null || echo "$CASE: $CTL_ERROR"
+                        step=$((step + 1))
+                    done
+                    echo "$CASE: $(printf '%s\\n' "$LIST" | membership_to_ordinals | cut -d ' ' -f 1 | tr '\\n' ' ')"
+                }
+                n=${size}
                 for m in $(seq 1 $((n - 1))); do
                     tolerated=$(((n - 1) / 2))
                     if [ "$tolerated" -gt $((n - m)) ]; then tolerated=$((n - m)); fi
                     try $n $m '' all
                     try $n $m "$(pod_ordinals $n | tail -n $tolerated | tr '\\n' ' ')" all
                     try $n $m "$(seq $m $((m + tolerated - 1)) | tr '\\n' ' ')" all
-                done
-            done`,
-        );
-        assert.equal(said, "");
-        assert.equal(out.length, 63);
-        for (const line of out) {
-            const [, to] = /^\d to (\d)/.exec(line)!;
-            const desired = [...Array(Number(to)).keys()].join(" ");
-            assert.match(line, new RegExp(`: ${desired} $`), line);
-        }
-    }).timeout(120_000);
+                done`,
+            );
+            assert.equal(said, "");
+            assert.equal(out.length, 3 * (size - 1));
+            for (const line of out) {
+                const [, to] = /^\d to (\d)/.exec(line)!;
+                const desired = [...Array(Number(to)).keys()].join(" ");
+                assert.match(line, new RegExp(`: ${desired} $`), line);
+            }
+        }).timeout(120_000);
+    }
 });
