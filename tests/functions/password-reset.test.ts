@@ -74,7 +74,7 @@ describe("an unknown root password", () => {
     it("ends in a restart that is not reported like a crash", () => {
         const report = (shell: Shell) => shell.run("INHERITED=volume PAUSE=1\nhandle_exit 143 5").said;
         assert.equal(report(member().has("data/inherited", "unverified")), "");
-        assert.match(report(member().has("data/inherited", "volume")), /exited on its own/);
+        assert.match(report(member().has("data/inherited", "volume")), /etcd exited after 5 s with status 143/);
     });
 
     it("keeps etcd from its clients until every step has worked", () => {

@@ -36,7 +36,7 @@ describe("after a crash", () => {
             assert.equal(pod.file("data/member-id"), first);
             pod.signalEtcd("SIGKILL");
             // The crash is counted before it is logged, and by then the previous status is gone.
-            const said = () => pod.said.match(/etcd exited on its own with status/g)?.length;
+            const said = () => pod.said.match(/etcd exited after \d+ s with status/g)?.length;
             await cluster.waitFor("the crash to be logged", () => said() === Number(crash));
             assert.equal(pod.file("data/joining"), crash);
         }

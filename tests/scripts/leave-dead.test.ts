@@ -74,7 +74,7 @@ describe("scaling down with members in a crash loop", () => {
                 .filter((name) => name.endsWith(".wal"))
                 .forEach((name) => fs.writeFileSync(path.join(log, name), "x".repeat(4096)));
             await leaver.create();
-            const crashes = () => leaver.said.match(/etcd exited on its own|container ended/g)?.length ?? 0;
+            const crashes = () => leaver.said.match(/etcd exited after|container ended/g)?.length ?? 0;
             await cluster.waitFor("it to crash", () => crashes() > 1);
             await scale(cluster, 1);
             await ends(cluster, 1);

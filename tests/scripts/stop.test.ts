@@ -96,7 +96,7 @@ describe("SIGTERM", () => {
                 died = await cluster.waitFor("etcd to run", runs);
                 pod.signalEtcd("SIGKILL");
             }
-            await cluster.waitFor("the pause", () => pod.said.match(/exited on its own/g)?.length === 2);
+            await cluster.waitFor("the pause", () => pod.said.match(/etcd exited after/g)?.length === 2);
             assert.equal(etcdRuns(pod), false);
             await endsAtOnce(pod);
         });

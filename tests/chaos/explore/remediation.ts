@@ -69,7 +69,7 @@ async function bringUpHolders(world: World): Promise<void> {
  */
 async function deleteUnreported(world: World, { statuses }: Health): Promise<boolean> {
     const surplus = named(statuses, /PersistentVolumeClaim \S+-(\d+) has no pod [^;]* or delete it/g);
-    const exiting = named(statuses, /^(\d+): etcd exited on its own/gm);
+    const exiting = named(statuses, /^(\d+): etcd exited after/gm);
     const removed = named(statuses, /ordinal (\d+) has not reported/g).filter((ordinal) => exiting.includes(ordinal));
     await actionOf("lose-disk").run(world, { pods: removed });
     for (const ordinal of surplus) {

@@ -214,7 +214,7 @@ handle_exit() {
     data_prune_quarantine || true
     log_phase waiting
     if launch_asked_for_restart; then return; fi
-    log_reason queued "etcd exited on its own with status $1 after $2 s"
+    log_reason queued "etcd exited after $2 s with status $1"
     if crash_is_failure "$1"; then crash_report "$1" "$2"; fi
     sleep "$PAUSE" &
     process_run_child $! || true
