@@ -45,14 +45,15 @@ function init(directory: string, options: InitOptions): void {
         refuseToOverwrite(directory, files);
     }
     fs.mkdirSync(directory, { recursive: true });
-    for (const [file, content] of files) {
-        if (!fs.existsSync(path.join(directory, file))) {
-            fs.writeFileSync(path.join(directory, file), content, { flag: "wx" });
-        }
+    const missing = [...files.keys()].filter((file) => !fs.existsSync(path.join(directory, file)));
+    for (const file of missing) {
+        fs.writeFileSync(path.join(directory, file), files.get(file)!, { flag: "wx" });
     }
     const next = nextCommands(directory, options);
     const lines = [
-        `Wrote the project ${name}: ${[...files.keys()].join(", ")}. Commit all of them.`,
+        missing.length > 0
+            ? `Wrote ${missing.join(", ")} of the project ${name}. Commit all of its files.`
+            : `The project ${name} is complete, so nothing was written.`,
         "Next, with the Pulumi CLI, a context of your kubeconfig and a namespace that exists:",
         ...next.map((command) => `  ${command}`),
         "Without a Pulumi backend, run pulumi login --local first. For an existing stack, see docs/project.md, 'Move a stack from a checkout'.",

@@ -55,6 +55,13 @@ describe("etcd-cluster init", () => {
         assert.ok(!fs.existsSync(path.join(parent, "package.json")));
     });
 
+    it("names only the files that it has written", () => {
+        init(".");
+        fs.rmSync(path.join(parent, "package.json"));
+        assert.match(init(".").stdout, /^Wrote package\.json of the project \S+\. Commit/);
+        assert.match(init(".").stdout, /^The project \S+ is complete, so nothing was written\./);
+    });
+
     it("refuses a package name in place of a URL, and a project name that a provider has", () => {
         assert.equal(init("a", "--git", "etcd-cluster").status, 2);
         assert.match(init("kubernetes").stderr, /--name etcd/);
