@@ -17,7 +17,8 @@ export function addEtcdctl(program: Command): void {
         etcdctl,
     )
         .addOption(memberOption("any that serves"))
-        .argument("<args...>", "the arguments of etcdctl, after --");
+        .argument("<args...>", "the arguments of etcdctl, after --")
+        .showHelpAfterError("The arguments of etcdctl go after --. For examples, add --help.");
 }
 
 async function etcdctl(cluster: Cluster, options: { member?: number }, args: string[]): Promise<number> {
