@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 
 import { servedTo } from "../../support/certificates";
-import type { EtcdView, Member, Pod } from "../../support/e2e/etcd";
-import { changed, type EtcdStack, type Outcome } from "../../support/e2e/stack";
+import { EtcdView, type Member, type Pod } from "../../support/e2e/etcd";
+import { changed, EtcdStack, type Outcome } from "../../support/e2e/stack";
 import { joinedOneAtATime, listsDuring } from "../../support/shell/member-lists";
 import { waitFor } from "../../support/shell/wait";
 import { onSharedStack } from "../../support/e2e/shared-stack";
@@ -68,6 +68,29 @@ describe("scaling", () => {
             await unchanged(view, pods, members);
             await view.sameData();
         });
+    });
+
+    it("down is refused while the pods cannot be read, and the refusal's setting gets past the check", async () => {
+        const stack = await EtcdStack.create({}, "etcd-deployer");
+        try {
+            await stack.upped();
+            const { rules } = JSON.parse(await stack.kubectl("get", "role", "etcd-deployer", "-o", "json"));
+            const listing = rules.find(({ resources }: { resources: string[] }) => resources.includes("endpoints"));
+            listing.verbs = ["get", "watch"];
+            await stack.kubectl("patch", "role", "etcd-deployer", "--type=merge", "-p", JSON.stringify({ rules }));
+            await stack.configure({ replicas: 1 });
+
+            const { ok, text } = await stack.up();
+            assert.equal(ok, false, text);
+            assert.match(text, /the scale-down cannot be checked: pods is forbidden.* set preflightChecks to false/);
+            await (await EtcdView.of(stack)).complete(3);
+
+            await stack.configure({ preflightChecks: false });
+            const preview = await stack.preview();
+            assert.ok(preview.ok, preview.text);
+        } finally {
+            await stack.remove();
+        }
     });
 });
 
