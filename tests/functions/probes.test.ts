@@ -157,6 +157,20 @@ describe("liveness", () => {
             );
         });
 
+        // Without a pid, the path would be /proc/stat, whose counters belong to the whole node.
+        it("fails if there is no etcd process", () => {
+            assert.deepEqual(
+                statuses(
+                    [
+                        [980, 500],
+                        [1000, 9000],
+                    ],
+                    "pidof() { false; }",
+                ),
+                [1, 1],
+            );
+        });
+
         it("counts the major page faults of the process", () => {
             const { out } = pod().run(`page_faults ${process.pid}`);
             assert.ok(Math.abs(Number(out[0]) - process.resourceUsage().majorPageFault) < 100, out[0]);
