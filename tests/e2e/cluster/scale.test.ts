@@ -85,7 +85,7 @@ describe("scaling", () => {
             assert.match(text, /the scale-down cannot be checked: pods is forbidden.* set preflightChecks to false/);
             await (await EtcdView.of(stack)).complete(3);
 
-            await stack.configure({ preflightChecks: false });
+            await stack.configure({ preflightChecks: "false" });
             const preview = await stack.preview();
             assert.ok(preview.ok, preview.text);
         } finally {
