@@ -20,7 +20,7 @@ import {
     type Candidate,
 } from "./candidates";
 import { offeringPreceding } from "./damage";
-import { findLatest, findNewestBackup } from "./latest";
+import { findLatest, findNewestBackup, refuseCurrentData } from "./latest";
 import { inferLineage } from "./lineage";
 import { describePoint, fetchListedPoints } from "./origin";
 
@@ -42,7 +42,7 @@ const LATEST = parseTarget("latest");
  * which count back on this pod's clock. The prefixes mean the same, but `archive:` never answers a time or a revision with a mere
  * backup. `clusterIds` are the cluster's own ID, which is `none` in a new stack, and then those before its recoveries.
  */
-export async function choose(source: string, clusterIds: string[]): Promise<Choice> {
+export async function choose(source: string, clusterIds: string[], { isServing = false } = {}): Promise<Choice> {
     const [, kind, given] = /^(backup|archive):(.+)$/.exec(source) ?? [];
     const selector = given?.startsWith("-") ? formatTime(Date.now() + Number(given)) : given;
     if (selector === undefined || Number.isNaN(parseTarget(selector).value)) {
@@ -51,6 +51,9 @@ export async function choose(source: string, clusterIds: string[]): Promise<Choi
     const match = parsePointName(selector)
         ? await findByName(selector)
         : await findBySelector(kind!, selector, clusterIds);
+    if (isServing && selector === "latest") {
+        refuseCurrentData(match.archive, match.found, clusterIds);
+    }
     return inStore(match.store, async () => {
         await offeringPreceding(match, () => checkManifest(match.found));
         const [listed] = await fetchListedPoints([match.found], clusterIds);

@@ -4,9 +4,10 @@ import { isSafetyBackup, type Backup, type Moment } from "../catalogue/names";
 import type { Archive } from "../contents/archive";
 import { TOLERANCE } from "../contents/segments";
 import { fetchManifest } from "../contents/usable";
+import { candidateBases } from "../replay/point";
 import { NotRestorable, pointAt, type Point } from "../replay/target";
 import { HOUR } from "../support";
-import { candidates, formatCandidate, windowEnds, type Candidate } from "./candidates";
+import { candidates, clusterIdOf, formatCandidate, ofClusters, windowEnds, type Candidate } from "./candidates";
 
 /** Deletions and expiring leases reach the archive until a rollback stops the members, which is at most this long after its safety backup. */
 const ROLLBACK_DURATION = HOUR;
@@ -25,6 +26,23 @@ export async function findLatest(own: Archive, isCurrent: boolean): Promise<Cand
     }
     await refuseAfterRollback(own, latest, isCurrent);
     return latest;
+}
+
+/**
+ * The archive of a serving cluster ends with its current data, which has the mistake that a rollback should undo. So `latest` is clear
+ * only if a backup has the same revision.
+ */
+export function refuseCurrentData(archive: Archive, found: Candidate, clusterIds: string[]): void {
+    if (!("history" in found) || !clusterIds.includes(clusterIdOf(found))) {
+        return;
+    }
+    const own = ofClusters(archive, [clusterIdOf(found)]);
+    const backup = candidates(own).findLast((each) => "files" in each);
+    if (backup?.revision !== found.revision) {
+        throw new NotRestorable(
+            `the cluster serves, so latest could mean its newest backup, ${formatCandidate(backup ?? candidateBases(found)[0]!)}, or the end of its archive, ${formatCandidate(found)}, which includes any recent mistake. Give one of these names, or a time before the mistake`,
+        );
+    }
 }
 
 /** A volume rollback or a recovery from one member lowers the revision, and the writes discarded then must not return by accident. */

@@ -58,8 +58,9 @@ export const printWindows = (): Promise<void> =>
         }
     });
 
+/** For `restore --prefix`, which needs a serving cluster. */
 export async function printPoint(source: string, ...clusterIds: string[]): Promise<void> {
-    const { store, found, listed } = await choose(source, clusterIds);
+    const { store, found, listed } = await choose(source, clusterIds, { isServing: true });
     const lacking =
         "history" in found ? await inStore(store, () => fetchBaseLoginWarnings(candidateBases(found)[0]!, found)) : [];
     await emit<"resolve">({ ...listed, warning: [listed.warning ?? [], lacking].flat().join(". ") || undefined });

@@ -69,7 +69,8 @@ export async function chooseAndRecord(): Promise<Choice> {
     const confirmed = readFact("selector").replace(/^(backup|archive):/, "");
     const source = confirmed ? `backup:${confirmed}` : variable("SOURCE");
     progress(`looking for ${source} in the store`);
-    const choice = await choose(source, [clusterId, ...(readFact("previous-cluster-ids").match(/\S+/g) ?? [])]);
+    const clusterIds = [clusterId, ...(readFact("previous-cluster-ids").match(/\S+/g) ?? [])];
+    const choice = await choose(source, clusterIds, { isServing: readFact("serving") !== "" });
     const { listed, archive, store } = choice;
     // A leftover request must not replace a history that the stack has written since.
     const mayReplaceHistory =

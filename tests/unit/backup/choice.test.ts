@@ -7,6 +7,7 @@ import { formatPointName } from "../../../archiver/catalogue/names";
 import { choose, listNewestPoints } from "../../../archiver/choice/choose";
 import { offeringPreceding } from "../../../archiver/choice/damage";
 import { describePoint } from "../../../archiver/choice/origin";
+import { printPoint } from "../../../archiver/commands/queries";
 import { chooseAndRecord } from "../../../archiver/commands/restore";
 import { BrokenSegment, Damage } from "../../../archiver/contents/segments";
 import { readFact } from "../../../archiver/facts";
@@ -172,6 +173,26 @@ describe("the choice of a source", () => {
                     assert.equal(await revisionOf(`${kind}:103`, ids), 103);
                 }
             }
+        });
+
+        it("refuses latest on the serving cluster that it records, and names the backup and its own end", async () => {
+            await archive("a1", 100, [3, 4, 5]);
+            const name = backup("a1", 4.5, 102);
+            const both = new RegExp(`cluster serves.* backup:${name} .* archive:\\S+ \\(${iso(5)}, revision 104\\)`);
+            for (const source of ["backup:latest", "archive:latest"]) {
+                await assert.rejects(factFor("name", source, "a1\nserving url"), both);
+                await assert.rejects(factFor("name", source, "b2\nprevious-cluster-ids a1\nserving url"), both);
+                await assert.rejects(printPoint(source, "a1"), both);
+                assert.match(await factFor("name", source, "a1"), /-104-/);
+            }
+            assert.equal(await factFor("name", `backup:${name}`, "a1\nserving url"), name);
+        });
+
+        it("takes latest on a serving cluster if nothing was written since a backup", async () => {
+            await archive("a1", 100, [3, 4]);
+            await assert.rejects(factFor("name", "backup:latest", "a1\nserving url"), /backup:\S+-100-/);
+            backup("a1", 4, 102);
+            assert.match(await factFor("name", "backup:latest", "a1\nserving url"), /-102-/);
         });
 
         it("takes a backup that is newer than its end, unless that has a lower revision", async () => {
@@ -366,6 +387,17 @@ describe("the choice of a source", () => {
             assert.equal(await factFor("high-revisions", "backup:latest"), "yes");
             process.env.STORES = "source";
             assert.equal(await factFor("newer", "backup:latest"), "");
+        });
+
+        it("takes the end of another cluster's archive for latest, also on a serving cluster", async () => {
+            process.env.STORES = "own source";
+            const history = new GeneratedHistory("b2", 100, at(3), (name, content) => {
+                store.source.set(name, Buffer.from(content));
+            });
+            history.base(at(3), "x", THEIRS);
+            await history.segment(at(4));
+            assert.match(await factFor("name", "backup:latest", "a1\nserving url"), /-102-/);
+            await assert.rejects(factFor("name", "backup:latest", "b2\nserving url"), /cluster serves/);
         });
 
         it("never writes there", async () => {
