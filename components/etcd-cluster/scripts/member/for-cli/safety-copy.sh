@@ -32,9 +32,9 @@ send_as_snapshot() {
     cut -c 1-64 "$sum" | xxd -r -p
 }
 
-# read_number FILE OFFSET: prints the unsigned 32-bit number there.
+# read_number FILE OFFSET: prints the unsigned 32-bit number there. Without a byte count, busybox 1.37.0 reads one byte.
 read_number() {
-    hexdump -s "$2" -n 4 -e '"%u"' "$1"
+    hexdump -s "$2" -n 4 -e '1/4 "%u"' "$1"
 }
 
 main "$@"
