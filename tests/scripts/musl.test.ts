@@ -1,6 +1,7 @@
 // The default toolbox and the archiver's image resolve names with musl, which gives up at the first search domain that answers
 // SERVFAIL or without data. Pods inherit such domains from their node.
 import assert from "node:assert/strict";
+import { execFileSync } from "child_process";
 import { once } from "events";
 import * as fs from "fs";
 import * as http from "http";
@@ -38,13 +39,10 @@ function inPod(code: string, args: EtcdClusterArgs = {}, words: string[] = []): 
     const { clusterDomain = "cluster.local", stableAddresses } = args;
     const directory = fs.mkdtempSync(path.join(sandboxRoot(), "musl-"));
     fs.writeFileSync(path.join(directory, "resolv.conf"), resolvConf(args, String(clusterDomain)));
-    const script = `
-        mount --bind resolv.conf /etc/resolv.conf || exit
-        ln -s "$(command -v busybox-musl)" wget
-        PATH=$PWD:$PATH
-        ${code}`;
+    execFileSync("busybox", ["--install", "-s", directory]);
+    const script = `mount --bind resolv.conf /etc/resolv.conf || exit; ${code}`;
     const env = {
-        PATH: process.env.PATH,
+        PATH: `${directory}:${process.env.PATH}`,
         SCRIPTS_DIR: SCRIPTS,
         STATE_DIR: directory,
         ...{ POD_NAME: "db-0", POD_NAMESPACE: "default", SET_NAME: "db", SERVICE_NAME: "db" },
@@ -52,8 +50,7 @@ function inPod(code: string, args: EtcdClusterArgs = {}, words: string[] = []): 
         CLUSTER_DOMAIN: String(clusterDomain),
         STABLE_ADDRESSES: stableAddresses ? "yes" : "",
     };
-    // Not busybox's shell, which may prefer its own wget.
-    return collect(["unshare", "--mount", "/bin/sh", "-c", script, "sh", ...words], { cwd: directory, env });
+    return collect(["unshare", "--mount", "sh", "-c", script, "sh", ...words], { cwd: directory, env });
 }
 
 /** Requests `url`, a shell word, as the scripts do. */

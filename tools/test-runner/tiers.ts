@@ -7,11 +7,11 @@ import { CHECKOUT } from "../support/paths";
 import { say } from "../support/progress";
 import { resolveTools } from "../toolchain";
 import { azurite } from "../toolchain/azurite";
+import { busyboxUnavailable, resolveBusybox } from "../toolchain/busybox";
 import { clientPrograms } from "../toolchain/client-programs";
 import { clusterTools } from "../toolchain/cluster";
 import { certManagerDefinitions, prometheusOperatorDefinitions } from "../toolchain/definitions";
 import { examplePrograms } from "../toolchain/example-programs";
-import { muslBusybox } from "../toolchain/musl-busybox";
 import { programsUnavailable, systemTools } from "../toolchain/packages";
 import { patroniEnvironment } from "../toolchain/patroni";
 import { ADOPTED_ETCD, CHART_ETCDS, OTHER_ETCDS } from "../toolchain/pins";
@@ -46,35 +46,31 @@ export const unit: Tier = {
 };
 
 /** mocha in a sandbox of namespaces. */
-function inSandbox(
-    environment: (files: string[]) => Promise<NodeJS.ProcessEnv>,
-    timeoutSeconds: number,
-    grep?: string,
-): Session {
+function inSandbox(environment: () => Promise<NodeJS.ProcessEnv>, timeoutSeconds: number, grep?: string): Session {
     return {
         prepare: async (files) => ({
             argv: sandboxCommand(mocha(files, timeoutSeconds, grep)),
-            env: await installing(() => environment(files)),
+            env: await installing(environment),
         }),
     };
 }
 
 /** The environment of the function tests, which the mutation tests use too. */
 export async function functionsEnvironment(): Promise<NodeJS.ProcessEnv> {
-    return withTools(await systemTools(["busybox", "unshare"]));
+    return withTools({ ...(await systemTools(["unshare"])), ...(await resolveBusybox()) });
 }
 
 /** Single functions of the scripts, and static checks of their text. */
 export const functions: Tier = {
     name: "functions",
     files: () => testsOf("functions"),
-    unavailable: () => sandboxUnavailable() ?? programsUnavailable(["busybox"]),
+    unavailable: () => sandboxUnavailable() ?? busyboxUnavailable(),
     open: ({ grep }) => inSandbox(functionsEnvironment, 120, grep),
 };
 
 /** The checker is built with Go, and Kubernetes comes in archives. */
 const scriptsUnavailable = (): string | undefined =>
-    sandboxUnavailable() ?? programsUnavailable(["busybox", "go", "unzip", "zstd"]);
+    sandboxUnavailable() ?? busyboxUnavailable() ?? programsUnavailable(["go", "unzip", "zstd"]);
 
 const ETCD_AND_API = ["etcd", "etcdctl", "etcdutl", "kubernetes"];
 
@@ -87,9 +83,8 @@ const STORE = ["rclone", "versitygw"];
 /** etcd 3.5 is the last minor version with the v2 API. */
 const SCRIPTS = [...SANDBOXED, ...STORE, "judge", otherEtcd("3.5")];
 
-async function scriptsEnvironment(files: string[] = []): Promise<NodeJS.ProcessEnv> {
-    const musl = files.includes(testFile("scripts/musl")) && { musl: await muslBusybox() };
-    return withTools({ ...(await resolveTools(SCRIPTS)), ...musl }, await functionsEnvironment());
+async function scriptsEnvironment(): Promise<NodeJS.ProcessEnv> {
+    return withTools(await resolveTools(SCRIPTS), await functionsEnvironment());
 }
 
 export const scripts: Tier = {
@@ -139,8 +134,7 @@ export function benchmark(name: string, settings: NodeJS.ProcessEnv, grep?: stri
 const LEAN = { GOGC: "400", GOMAXPROCS: "1", LEAK_WATCH_SHARE: "0.01" };
 
 async function leanEnvironment(settings: NodeJS.ProcessEnv): Promise<NodeJS.ProcessEnv> {
-    const programs = { ...(await systemTools(["busybox", "unshare"])), ...(await resolveTools(SANDBOXED)) };
-    return { ...withTools(programs), ...LEAN, ...settings };
+    return { ...withTools(await resolveTools(SANDBOXED), await functionsEnvironment()), ...LEAN, ...settings };
 }
 
 /** Lets a long suite store its results. The key is computed here, before the run adds variables that differ each time. */

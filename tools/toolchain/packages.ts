@@ -1,16 +1,12 @@
 /**
- * Programs from the operating system: the container runtime, network tools and a static busybox. On Debian and Ubuntu,
- * missing ones are installed automatically.
+ * Programs from the operating system, such as the container runtime and network tools. On Debian and Ubuntu, missing ones
+ * are installed automatically.
  */
-import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
 import { collect, must } from "../support/run";
-import { withLock } from "../support/lock";
-import { cacheDirectory } from "../support/paths";
 import { step } from "../support/progress";
-import { fill } from "./build";
 
 /** Directories outside PATH where distributions install these programs. */
 const EXTRA = ["/usr/sbin", "/sbin", "/usr/lib/cni", "/opt/cni/bin"];
@@ -22,7 +18,6 @@ const PACKAGES: Record<string, string> = {
     "containerd-shim-runc-v2": "containerd",
     runc: "runc",
     bridge: "containernetworking-plugins",
-    busybox: "busybox-static",
     catatonit: "catatonit",
     nft: "nftables",
     iptables: "iptables",
@@ -78,47 +73,18 @@ function isExecutable(file: string): boolean {
  * Returns the programs' paths, after installing missing packages. If it cannot install them, it throws and names them.
  */
 export async function systemTools(programs: string[]): Promise<Record<string, string>> {
-    const missing = programs.filter((program) => program !== "busybox" && !find(program));
+    const missing = programs.filter((program) => !find(program));
     if (missing.length > 0) {
         await install([...new Set(missing.flatMap((program) => PACKAGES[program]!.split(" ")))]);
     }
-    const tools = Object.fromEntries(programs.map((program) => [program, find(program)!]));
-    return programs.includes("busybox") ? { ...tools, busybox: findStaticBusybox() ?? (await unpackBusybox()) } : tools;
-}
-
-/** The busybox on PATH, unless it needs shared libraries, which pods do not have. ldd prints an address for each library. */
-function findStaticBusybox(): string | undefined {
-    const file = find("busybox");
-    return file && !spawnSync("ldd", [file], { encoding: "utf8" }).stdout?.includes("(0x") ? file : undefined;
-}
-
-/** Unpacks busybox-static into the cache. Installing it would remove the host's busybox package. */
-async function unpackBusybox(): Promise<string> {
-    if (!find("apt-get")) {
-        const problem = find("busybox") ? `${find("busybox")} is linked dynamically` : "busybox is not on PATH";
-        throw new Error(`${problem}. Pods need a static busybox: put one first on PATH, under that name.`);
-    }
-    const directory = cacheDirectory("tools", "busybox-static");
-    await withLock(directory, "busybox", async () => {
-        if (!fs.existsSync(directory)) {
-            await fill(directory, "unpacking the Debian package busybox-static into the cache", async (work) => {
-                await aptGet(["download", "busybox-static"], work);
-                await must(["dpkg-deb", "--extract", path.join(work, fs.readdirSync(work)[0]!), work]);
-            });
-        }
-    });
-    return findIn([path.join(directory, "usr/bin"), path.join(directory, "bin")], "busybox")!;
+    return Object.fromEntries(programs.map((program) => [program, find(program)!]));
 }
 
 const canInstall = (): boolean => find("apt-get") !== undefined && process.getuid?.() === 0;
 
 /** Names the programs that are missing and cannot be installed. Undefined if there are none. */
 export function programsUnavailable(programs: string[]): string | undefined {
-    const missing = programs.filter((program) =>
-        program === "busybox"
-            ? !findStaticBusybox() && !find("apt-get")
-            : !find(program) && !(program in PACKAGES && canInstall()),
-    );
+    const missing = programs.filter((program) => !find(program) && !(program in PACKAGES && canInstall()));
     return missing.length > 0
         ? `it needs ${missing.map((program) => PACKAGES[program] ?? program).join(", ")}.`
         : undefined;
@@ -137,8 +103,8 @@ export async function install(packages: string[]): Promise<void> {
 }
 
 /** Runs apt-get. The package lists may be missing or outdated, so after a failure it updates them and tries again. */
-async function aptGet(args: string[], cwd?: string): Promise<void> {
-    const options = { cwd, env: { ...process.env, DEBIAN_FRONTEND: "noninteractive" } };
+async function aptGet(args: string[]): Promise<void> {
+    const options = { env: { ...process.env, DEBIAN_FRONTEND: "noninteractive" } };
     if ((await collect(["apt-get", ...args], options)).status !== 0) {
         await must(["apt-get", "update", "-qq"], options);
         await must(["apt-get", ...args], options);

@@ -36,6 +36,8 @@ export const ADOPTED_ETCD = required("etcd-3.3", "github.com/coreos/etcd").repla
 /** The versions in releases 10.1, 11.3 and 12.0 of the Bitnami chart. Used only to test `migrate from`. */
 export const CHART_ETCDS = ["3.5.14", "3.5.21", "3.6.4"];
 export const NEWEST_ETCD = Object.keys(OTHER_ETCDS).sort().at(-1)!;
+/** The version of the default toolbox image. */
+export const BUSYBOX = "1.37.0";
 export const COREDNS = required("addons", "github.com/coredns/coredns");
 /** The client for the backup store. */
 export const RCLONE = required("rclone", "github.com/rclone/rclone");

@@ -14,7 +14,7 @@ import {
     ETCD_REPOSITORY,
     FORMAT_5_IMAGES,
 } from "../../../components/etcd-cluster/settings/formats/default-images";
-import { ADOPTED_ETCD, CHART_ETCDS, ETCD, OTHER_ETCDS, VERSITYGW } from "../../toolchain/pins";
+import { ADOPTED_ETCD, BUSYBOX, CHART_ETCDS, ETCD, OTHER_ETCDS, VERSITYGW } from "../../toolchain/pins";
 import { KUBECTL_NEEDS } from "../../toolchain/releases";
 import { librariesOf } from "../../support/libraries";
 import { must } from "../../support/run";
@@ -36,7 +36,6 @@ interface Image {
 export const MIRROR = "trusted.test";
 
 export const PAUSE = "pause";
-const BUSYBOX = "busybox";
 
 /** An etcd image from the programs whose names end in `suffix`. etcd 3.4 has no etcdutl. */
 function etcd(tag: string, suffix: string): Image {
@@ -64,8 +63,8 @@ export const chartImage = (version: string): Image => ({
 
 export const IMAGES: Record<string, Image> = {
     [PAUSE]: { name: "registry.k8s.io/pause:3.10", files: { pause: "catatonit" }, command: ["/pause", "-P"] },
-    [BUSYBOX]: {
-        name: "docker.io/library/busybox:1.37.0-musl",
+    busybox: {
+        name: `docker.io/library/busybox:${BUSYBOX}-musl`,
         files: { "bin/busybox": "busybox" },
         links: Object.fromEntries(["sh", "mkdir", "rm", "sleep", "cat"].map((applet) => [`bin/${applet}`, "busybox"])),
     },

@@ -1,70 +1,42 @@
-// Pods have no shared libraries, so they need a static busybox. ldd, apt-get and dpkg-deb are stubs.
 import assert from "node:assert/strict";
-import * as fs from "fs";
-import * as path from "path";
 
+import { resolve } from "../../../../components/etcd-cluster/settings/options/resolve";
+import { IMAGES } from "../../../../tools/dev-cluster/kubernetes/images";
 import { functionsEnvironment } from "../../../../tools/test-runner/tiers";
-import { find, programsUnavailable, systemTools } from "../../../../tools/toolchain/packages";
+import { busyboxUnavailable, resolveBusybox } from "../../../../tools/toolchain/busybox";
+import { find } from "../../../../tools/toolchain/packages";
+import { BUSYBOX } from "../../../../tools/toolchain/pins";
 import { useMachine } from "../../../support/unit/machine";
 
-describe("the busybox for pods", () => {
+describe("the busybox of the tests", () => {
     const machine = useMachine();
-    const busybox = async (): Promise<string> => (await systemTools(["busybox"])).busybox!;
+    const stub = (version: string, comment = "") => machine.stub("busybox", `echo BusyBox v${version} '()' ${comment}`);
 
-    /** The download fails until the package lists are updated, as in a new container. */
-    function stubDebian(directory = "bin"): void {
-        machine.stub(
-            "apt-get",
-            `case $1 in
-                update) : >"$0.updated" ;;
-                download) [ -e "$0.updated" ] && echo static >busybox-static_1%3a1.35.0_amd64.deb ;;
-            esac`,
-        );
-        machine.stub(
-            "dpkg-deb",
-            `PATH=/usr/bin:/bin
-            mkdir -p "$3/${directory}" && install "$2" "$3/${directory}/busybox"`,
-        );
-    }
-
-    beforeEach(() => {
-        machine.stub("busybox", "");
-        machine.stub("ldd", 'echo "libc.so.6 => /lib/x86_64-linux-gnu/libc.so.6 (0x00007f5d1c000000)"');
+    it("has the version of the default toolbox image", () => {
+        assert.equal(IMAGES.busybox!.name, resolve({}).toolboxImage);
     });
 
-    it("is the host's if that is static", async () => {
-        machine.stub("ldd", "echo not a dynamic executable >&2; exit 1");
-        assert.equal(await busybox(), find("busybox"));
+    it("is the one on PATH if that is like the image's, and the run prints its path", async () => {
+        const file = stub(BUSYBOX);
+        assert.deepEqual(await resolveBusybox(), { busybox: file });
+        assert.ok(machine.printed.includes(file), machine.printed);
     });
 
-    for (const directory of ["bin", "usr/bin"]) {
-        it(`is unpacked once into the cache from /${directory} of Debian's package, which is not installed`, async () => {
-            stubDebian(directory);
-            const [first, second] = [await busybox(), await busybox()];
-            assert.ok(first.startsWith(path.join(machine.home, "cache")), first);
-            assert.equal(fs.readFileSync(second, "utf8"), "static\n");
-            const commands = machine.calls("apt-get").map((call) => call.split(" ")[0]);
-            assert.deepEqual(commands, ["download", "update", "download"]);
+    for (const [difference, version, comment] of [
+        ["another version", "1.35.0", ""],
+        ["glibc", BUSYBOX, "# GLIBC_TUNABLES"],
+        ["shared libraries", BUSYBOX, "# /lib/ld-musl-x86_64.so.1"],
+    ] as const) {
+        it(`is the cache's if the one on PATH has ${difference}`, async () => {
+            stub(version, comment);
+            machine.stub("unshare", "");
+            const built = machine.write(`cache/tools/busybox-${BUSYBOX}/busybox`, "");
+            assert.equal(find("busybox", (await functionsEnvironment()).PATH), built);
         });
     }
 
-    it("comes before the host's on the PATH of the script tests", async () => {
-        stubDebian();
-        machine.stub("unshare", "");
-        assert.equal(programsUnavailable(["busybox"]), undefined);
-        const { PATH } = await functionsEnvironment();
-        assert.equal(fs.readFileSync(find("busybox", PATH)!, "utf8"), "static\n");
-    });
-
-    it("is downloaded again after a failure", async () => {
-        machine.stub("apt-get", "echo no mirror >&2; exit 100");
-        await assert.rejects(busybox(), /no mirror/);
-        stubDebian();
-        assert.equal(fs.readFileSync(await busybox(), "utf8"), "static\n");
-    });
-
-    it("is asked for on another distribution", async () => {
-        await assert.rejects(busybox(), /bin\/busybox is linked dynamically.*static.* first on PATH/);
-        assert.match(programsUnavailable(["busybox"])!, /busybox-static/);
+    it("names the packages to build it where they cannot be installed", async () => {
+        assert.match(busyboxUnavailable()!, /musl-tools/);
+        await assert.rejects(resolveBusybox(), /musl-tools/);
     });
 });
