@@ -7,7 +7,9 @@ import {
     CONTAINER,
     ordinalsOf,
     PVC_TEMPLATE,
+    describeSidecar,
     parseReport,
+    remainingSidecar,
     type ClusterState,
     type PodReport,
 } from "../../components/etcd-cluster/for-cli";
@@ -59,7 +61,11 @@ export interface View {
     otherVersion?: OtherVersion;
     /** The archiver's state. Only `status` and `doctor` fetch it. */
     archive?: ArchiveState;
+    /** The namespace's NetworkPolicies and PodDisruptionBudgets. Only `doctor` fetches them, if it may. */
+    protection?: k8s.KubernetesObject[];
 }
+
+export class ExecForbidden extends Error {}
 
 export type Objects = Pick<View, "cluster" | "objects">;
 
@@ -203,7 +209,7 @@ async function askMembers(cluster: Cluster, members: Member[], hurried: boolean)
     clearTimeout(timer);
     const forbidden = members.find(({ execError }) => /forbidden/i.test(execError ?? ""));
     if (forbidden) {
-        throw new Error(`this command needs the permission pods/exec: ${forbidden.execError}`);
+        throw new ExecForbidden(`this command needs the permission pods/exec: ${forbidden.execError}`);
     }
     return membership ?? "no member confirms a quorum";
 }
@@ -319,6 +325,17 @@ export const jobEndCondition = (job?: k8s.V1Job): k8s.V1JobCondition | undefined
     job?.status?.conditions?.find(
         ({ type, status }) => status === "True" && (type === "Complete" || type === "Failed"),
     );
+
+/** Like `jobEndCondition`, but a Job has also ended once only an injected sidecar runs. */
+export function workEndCondition(job: k8s.V1Job, pods: k8s.V1Pod[] = []): k8s.V1JobCondition | undefined {
+    const pod = pods.at(-1);
+    const sidecar = pod && remainingSidecar(job, pod);
+    if (!sidecar) {
+        return jobEndCondition(job);
+    }
+    const hasFailed = pod.status!.containerStatuses!.some(({ state }) => state?.terminated?.exitCode);
+    return { type: hasFailed ? "Failed" : "Complete", status: "True", message: describeSidecar(job, sidecar) };
+}
 
 export function rolloutState(view: View): "running" | "failed" | undefined {
     const job = findObject(view, "Job", view.cluster.names.rollout);

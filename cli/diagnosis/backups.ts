@@ -3,11 +3,11 @@ import type { CoreV1Event, V1CronJob, V1Job } from "@kubernetes/client-node";
 
 import { nextRunOf } from "../../components/etcd-cluster/for-cli";
 import { findBackupResults, lastBackupFailure } from "../backups/results";
-import type { Cluster } from "../cluster/cluster";
 import { containerStatuses, createdAt } from "../cluster/pods";
 import { findObject, jobEndCondition, podsOfJob, type View } from "../cluster/view";
 import { formatAge, printable } from "../terminal/output";
 import type { Finding } from "./finding";
+import { resumeCommand } from "./protection";
 
 /** How long a run may take to start, and to finish. */
 const START_MS = 300_000;
@@ -63,9 +63,6 @@ function isOnTime(view: View, job: V1Job, now: Date): boolean {
     return +now - createdAt(job) < (isRunning ? FINISH_MS : START_MS);
 }
 
-export const resumeScheduleCommand = (cluster: Cluster): string =>
-    cluster.kubectlCommand(`patch cronjob ${cluster.names.backup} --patch '{"spec":{"suspend":false}}'`);
-
 function explain(
     { cluster }: View,
     cronJob: V1CronJob,
@@ -78,7 +75,7 @@ function explain(
         return {
             cause: `The CronJob ${name} is suspended`,
             advice: "Once it is resumed, it makes up the last missed run.",
-            next: resumeScheduleCommand(cluster),
+            next: resumeCommand(cluster, name),
         };
     }
     const isAboutRun = ({ involvedObject: { name: object = "" } }: CoreV1Event) =>

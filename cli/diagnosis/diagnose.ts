@@ -1,12 +1,21 @@
 /** Lists what is wrong with a cluster. The doctor then checks the advice against the plans. */
 import type { CoreV1Event } from "@kubernetes/client-node";
 
-import { ordinalsOf, REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
+import { JOB_FAILURE, ordinalsOf, REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import { findBackupResults, lastBackupFailure, NOT_SCHEDULED } from "../backups/results";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, isHealthy, isUnseen } from "../cluster/evidence";
 import { findPodFailure, oldestFirst } from "../cluster/pods";
-import { desiredReplicas, findObject, findPvc, hasAlarm, podsOfJob, rolloutState, type View } from "../cluster/view";
+import {
+    desiredReplicas,
+    findObject,
+    findPvc,
+    hasAlarm,
+    jobEndCondition,
+    podsOfJob,
+    rolloutState,
+    type View,
+} from "../cluster/view";
 import { printable } from "../terminal/output";
 import { archiveFinding, overdueFinding } from "./backups";
 import { dueCertificate, expiredElsewhere, expiredOnMembers } from "./certificates";
@@ -16,6 +25,7 @@ import { explainMember } from "./members";
 import { oldMemberDown, withOldVoters } from "./old-members";
 import { explainOtherVersion } from "./other-version";
 import { quorumOnOneNode } from "./placement";
+import { endlessJobs, missingProtection, suspendedSchedules } from "./protection";
 import { explainQuorum } from "./quorum";
 import { wrongPassword } from "./root-password";
 import { scaledToZero } from "./scaled-to-zero";
@@ -84,11 +94,14 @@ export function risks(view: View, warnings: CoreV1Event[], now: Date): Finding[]
         staleLogins(view),
         unappliedChange(view),
         ...slowFindings(view),
+        ...endlessJobs(view, now),
         ...jobs(view, warnings),
         missingTemplates(view),
         overdueFinding(view, warnings, now),
         byQuorum(view, { serving: true, down: false, unknown: false }) && archiveFinding(view, now),
         quotaLow(view),
+        missingProtection(view),
+        ...suspendedSchedules(view),
         dueCertificate(view, now),
         quorumOnOneNode(view),
     ];
@@ -220,7 +233,10 @@ function jobs(view: View, warnings: CoreV1Event[]): Found[] {
     ];
 }
 
-function findJobFailure(view: View, job: string): string {
-    const pods = podsOfJob(view, job);
-    return printable(pods.map((pod) => findPodFailure(pod, "rollout")).find(Boolean) ?? "its pod left no message");
+function findJobFailure(view: View, name: string): string {
+    const job = findObject(view, "Job", name);
+    const messages = podsOfJob(view, name).map((pod) => findPodFailure(pod, "rollout"));
+    const message =
+        job?.metadata?.annotations?.[JOB_FAILURE] ?? messages.find(Boolean) ?? jobEndCondition(job)?.message;
+    return printable(message ?? "its pod left no message");
 }

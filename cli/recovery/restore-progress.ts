@@ -12,7 +12,7 @@ import {
     type Request,
 } from "../cluster/recovery-request";
 import { isSafetyCopyUnsaved } from "../cluster/safety-copies";
-import { findObject, jobEndCondition, readView, type View } from "../cluster/view";
+import { findObject, readView, workEndCondition, type View } from "../cluster/view";
 import { log, logOnce, printable } from "../terminal/output";
 import { deleteRestoreJob, fetchRestoreProgress, fetchRestoreStatus, startRestoreJob } from "./restore-job";
 import { unsavedError } from "./safety-copy";
@@ -21,6 +21,7 @@ export class RestoreProgress {
     private readonly report = logOnce();
     /** "CAUSE: TEXT", if the Job has failed. */
     private failure?: string;
+    private hasEnded = false;
     private hasRestartedJob = false;
 
     constructor(private readonly request: Request) {}
@@ -38,7 +39,8 @@ export class RestoreProgress {
             fetchRestoreProgress(cluster),
         ]);
         [...(obstacle ? [`waiting: ${obstacle}`] : []), ...lines].forEach(this.report);
-        const end = jobEndCondition(job);
+        const end = workEndCondition(job, pods);
+        this.hasEnded = end !== undefined;
         const message = pods?.length ? findPodFailure(pods.at(-1)!, RESTORE_CONTAINER) : undefined;
         this.failure = end?.type === "Failed" ? (message ?? printable(end.message ?? "the Job failed")) : undefined;
     }
@@ -50,7 +52,7 @@ export class RestoreProgress {
         if (!job || job.spec?.suspend) {
             return `Job ${view.cluster.names.restoreNow} was ${job ? "suspended" : "deleted"}`;
         }
-        if (jobEndCondition(job)) {
+        if (this.hasEnded) {
             return this.failure ?? (isRefused(view, this.request) ? VETOED : undefined);
         }
         const status = file ? await fetchRestoreStatus(view.cluster, request) : undefined;
@@ -92,7 +94,7 @@ export class RestoreProgress {
         if (hasCheckedLogins && !needsBackup) {
             return true;
         }
-        if (job && !job.spec?.suspend && !jobEndCondition(job)) {
+        if (job && !job.spec?.suspend && !this.hasEnded) {
             return false;
         }
         const template = needsBackup ? cluster.names.replayTemplate : cluster.names.restoreTemplate;

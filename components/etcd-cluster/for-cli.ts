@@ -44,4 +44,5 @@ export { selects } from "./util/label-selector";
 export { requireNodeVersion } from "./util/node-version";
 export { poll } from "./util/poll";
 export { quoted } from "./util/quoted";
+export { describeSidecar, remainingSidecar, SIDECAR_ADVICE } from "./util/sidecar";
 export { parseYaml } from "./util/yaml";

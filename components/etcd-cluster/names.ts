@@ -32,6 +32,8 @@ export const STAMP = "etcd-cluster/stamped-generation";
 export const STORAGE_SIZE = "etcd-cluster/storage-size";
 /** The StatefulSet's annotation with the URN of its component; see update/preflight/owner.ts. */
 export const OWNER = "etcd-cluster/owner";
+/** The annotation of a Job that `pulumi up` has ended, with the reason. Its pod is deleted then, or never existed. */
+export const JOB_FAILURE = "etcd-cluster/failure";
 /** Matches the prefix of an annotation that instructs Pulumi, or that the program keeps its own records in. */
 export const RESERVED_PREFIX = /^([^/]+\.)?(pulumi\.com|etcd-cluster)\//;
 

@@ -5,7 +5,7 @@ import { poll } from "../../../components/etcd-cluster/for-cli";
 import { NOT_SCHEDULED } from "../../backups/results";
 import type { Cluster } from "../../cluster/cluster";
 import { containerStatuses, pollJob } from "../../cluster/pods";
-import { jobEndCondition } from "../../cluster/view";
+import { workEndCondition } from "../../cluster/view";
 import { formatAge, log, logOnce } from "../../terminal/output";
 import { awaitNewVolume } from "./new-volume";
 
@@ -61,7 +61,7 @@ async function follow(cluster: Cluster, name: string): Promise<Omit<Outcome, "jo
         const { pods = [], obstacle } = await pollJob(cluster, name);
         [...describeBackupProgress(pods), ...(obstacle ? [`waiting: ${obstacle}`] : [])].forEach(report);
         backup ??= findPublished(pods);
-        return jobEndCondition(job);
+        return workEndCondition(job, pods);
     });
     if (!end) {
         return { failure: `Job ${name} has not finished within an hour` };

@@ -5,7 +5,6 @@ import { findBackupResults } from "../../backups/results";
 import { inheritsLifetime } from "../../cluster/certificates";
 import { allContainers } from "../../cluster/pods";
 import { desiredReplicas, findObject, memberVariable, type View } from "../../cluster/view";
-import { resumeScheduleCommand } from "../../diagnosis/backups";
 import { suggestImages } from "./images";
 import { missingMetadataItems } from "./missing-metadata";
 import { readAlertsItem, type IngressPolicy } from "./prometheus";
@@ -50,12 +49,10 @@ function backupItems(view: View): string[] {
     const newestPath = results.proven;
     const clusterId = recordedClusterId(view);
     const predatesRestore = newestPath && clusterId !== "none" && !newestPath.includes(`/${clusterId}/`);
-    const isSuspended = findObject(view, "CronJob", cluster.names.backup)?.spec?.suspend;
     const items = [
         !newestPath && `Take a first backup: ${cluster.command("backup now")}`,
         predatesRestore &&
             `The newest backup is from before a recovery or restore. Take a new one: ${cluster.command("backup now")}`,
-        isSuspended && `Resume the suspended backups: ${resumeScheduleCommand(cluster)}`,
         !isContinuous(view) && "Back up every write to a bucket: set backup.recoveryWindow.",
     ];
     return items.filter((item): item is string => Boolean(item));

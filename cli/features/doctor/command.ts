@@ -10,6 +10,7 @@ import { add } from "../../command-line";
 import { readWarnings } from "../../diagnosis/diagnose";
 import type { Finding } from "../../diagnosis/finding";
 import { describeCopy, describeJoin, findUnfinishedMigration } from "../../diagnosis/old-members";
+import { readProtection } from "../../diagnosis/protection";
 import {
     describeSlowness,
     findSlowness,
@@ -43,9 +44,13 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
     const [first, warnings] = await Promise.all([readViewOfAnyVersion(cluster), readWarnings(cluster)]);
     // A cluster that cannot take these few requests has other findings, which the first view shows.
     const view = await sampleIdleDisks(first).catch(() => first);
-    const [archive, clients] = await Promise.all([readArchive(view), checkClients(view)]);
+    const [archive, clients, protection] = await Promise.all([
+        readArchive(view),
+        checkClients(view),
+        readProtection(cluster),
+    ]);
     const notes = [...clients.notes, ...(await readRejectedClients(view, clients.logins))];
-    const observed = { ...(await fetchHashes(view)), archive };
+    const observed = { ...(await fetchHashes(view)), archive, protection };
     clearTimeout(notice);
     const findings = advise(observed, warnings, new Date(), clients.findings).map((finding) => ({
         ...finding,

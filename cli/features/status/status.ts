@@ -16,11 +16,13 @@ import { findReplacement, type Replacement } from "../../cluster/replacement";
 import {
     isUnasked,
     desiredReplicas,
+    ExecForbidden,
     findObject,
     hasAlarm,
     memberReason,
     quotaBytes,
     readViewOfAnyVersion,
+    readViewOfObjects,
     rolloutState,
     type ArchiveState,
     type Member,
@@ -111,7 +113,16 @@ export async function status(cluster: Cluster, options: OutputOptions & { watch?
 }
 
 async function readStatus(cluster: Cluster): Promise<Status> {
-    const view = await readViewOfAnyVersion(cluster, true);
+    let view: View;
+    try {
+        view = await readViewOfAnyVersion(cluster, true);
+    } catch (error) {
+        if (!(error instanceof ExecForbidden)) {
+            throw error;
+        }
+        const problem = "Without the permission pods/exec, this shows only what Kubernetes knows of the members.";
+        return { ...buildStatus(await readViewOfObjects(cluster)), problem };
+    }
     // The StatefulSet also counts pods whose revision differs only by an annotation, for which no rollout restarts them.
     const pendingChange = await readPendingChange(cluster, view.members, view.statefulSet);
     return buildStatus({ ...view, pendingChange, archive: await readArchive(view) });

@@ -49,6 +49,7 @@ describe("etcd-cluster doctor repairs", function () {
 
     for (const [kind, suffix, id] of [
         ["cronjob", "-backup", "backup-not-scheduled"],
+        ["networkpolicy,poddisruptionbudget", "", "protection-missing"],
         ["statefulset", "", "statefulset-missing"],
         ["configmap", "-formation", "cluster-state-missing"],
     ] as const) {

@@ -70,11 +70,6 @@ describe("hourly backups, of which the newest was taken at 01:00", () => {
         assert.match(diagnose(scheduled(), [warning], at("02:06")).at(-1)!.problem, /No run has reported a result\.$/);
     });
 
-    it("have a suspended CronJob on the checklist before they are overdue", async () => {
-        assert.match(await checklist(scheduled({ suspend: true })), /patch cronjob db-backup .*"suspend":false/);
-        assert.doesNotMatch(await checklist(scheduled()), /patch cronjob/);
-    });
-
     it("name a suspended CronJob in doctor and in status", () => {
         assert.equal(overdue("01:59", { suspend: true }), undefined);
         assert.match(overdue("02:01", { suspend: true })!.next, /patch cronjob db-backup .*"suspend":false/);

@@ -340,7 +340,14 @@ describe("the preflight checks", () => {
                 "GET /api/v1/namespaces/default/events?fieldSelector=involvedObject.uid=u1",
                 `PATCH ${JOB}`,
             ]);
-            assert.deepEqual(server.requests[2]!.body, [{ op: "add", path: "/spec/activeDeadlineSeconds", value: 1 }]);
+            assert.deepEqual(server.requests[2]!.body, [
+                { op: "add", path: "/spec/activeDeadlineSeconds", value: 1 },
+                {
+                    op: "add",
+                    path: "/metadata/annotations/etcd-cluster~1failure",
+                    value: errors[0]!.slice("gave up: ".length),
+                },
+            ]);
             assert.ok(errors[0]!.includes(`the pod of the Job ${NAME}-rollout: ${SCOPES_REFUSAL}.`), errors[0]);
         });
 
@@ -369,6 +376,27 @@ describe("the preflight checks", () => {
             assert.equal(await watch("TriggeredScaleUp", "FailedScheduling"), "");
             assert.equal(await watch("Nominated"), "");
             assert.match(await watch("TriggeredScaleUp", "NotTriggerScaleUp"), /cannot be scheduled/);
+        });
+
+        it("fail the gate if a sidecar keeps the backup that it waits for from ending", async () => {
+            const named = (name: string, ready: number) => ({
+                metadata: { name: `${NAME}-${name}`, namespace: "default", labels: { "k8s-app": NAME } },
+                spec: { template: { spec: { containers: [{ name: "publish" }] } } },
+                status: waitedSeconds > 600 ? { conditions: [{}] } : { active: 1, ready },
+            });
+            const containerStatuses = [
+                { name: "publish", state: { terminated: { exitCode: 0 } } },
+                { name: "proxy", state: { running: {} } },
+            ];
+            server.answer = ({ line }) =>
+                line.includes("/pods")
+                    ? { items: [{ status: { containerStatuses } }] }
+                    : line.endsWith("-before-change")
+                      ? named("before-change", 0)
+                      : named("backup-gate", 1);
+            waitedSeconds = 0;
+            await watchJob(connect, "default", `${NAME}-backup-gate`);
+            assert.match(errors.join(), /-before-change cannot end, because the injected container proxy/);
         });
 
         it("stop polling a Job that stays unreadable", async () => {

@@ -6,7 +6,9 @@ import type { CoreV1Event, V1Job, V1Pod } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 import { setTimeout as sleep } from "timers/promises";
 
+import { JOB_FAILURE, namesOf } from "../../names";
 import { redacted } from "../../util/redact";
+import { describeSidecar, remainingSidecar, SIDECAR_ADVICE } from "../../util/sidecar";
 import { isFinalRefusal, listEvents, listJobPods, tryRequest, type ApiServer, type Connect } from "../api/api-server";
 
 /** Most Jobs finish before the first poll. The delay also leaves time for the same `pulumi up` to remove the cause. */
@@ -62,11 +64,14 @@ export async function watchJob(
         }
         const obstacle = job && (await tryRequest(findObstacle(api, job)));
         polls = obstacle === undefined ? 0 : polls + 1;
-        const error = obstacle && polls >= obstacle.polls ? obstacle.text : undefined;
-        // A deadline of one second fails the Job, as in scripts/rollout/watch.sh.
-        const body = [{ op: "add", path: "/spec/activeDeadlineSeconds", value: 1 }];
+        const error = obstacle && polls >= obstacle.polls ? redacted(obstacle.text, secrets) : undefined;
+        const body = [
+            // A deadline of one second fails the Job, as in scripts/rollout/watch.sh.
+            { op: "add", path: "/spec/activeDeadlineSeconds", value: 1 },
+            { op: "add", path: `/metadata/annotations/${JOB_FAILURE.replace("/", "~1")}`, value: error },
+        ];
         if (error !== undefined && (await tryRequest(api.batch.patchNamespacedJob({ name, namespace, body })))) {
-            return pulumi.log.error(redacted(`gave up: ${error}`, secrets));
+            return pulumi.log.error(`gave up: ${error}`);
         }
         await pause(POLL_SECONDS);
     }
@@ -88,22 +93,38 @@ async function findObstacle(api: ApiServer, job: V1Job): Promise<Obstacle | unde
         const text = `Kubernetes refuses to create the pod of the Job ${name}: ${refusal}. No further member was restarted. Fix the cause, then run pulumi up again. See docs/troubleshooting.md, 'Kubernetes refuses a pod'.`;
         return refusal === undefined ? undefined : { text, polls: 1 };
     }
-    const pods = job.status?.active && !job.status.ready ? await listJobPods(api, job) : [];
-    const sidecar = pods.map((pod) => remainingSidecar(job, pod)).find(Boolean);
-    if (sidecar !== undefined) {
-        const text = `the Job ${name} cannot end, because the injected container ${sidecar} keeps running. Move the label or annotation that injects it from podLabels or podAnnotations to memberLabels or memberAnnotations, or turn the injection off with jobLabels or jobAnnotations. Then run pulumi up again. See docs/production.md, 'Members and Jobs'.`;
-        return { text, polls: SIDECAR_POLLS };
+    const pods = await listUnreadyPods(api, job);
+    const sidecar = findSidecar(job, pods) ?? (await findSidecarBehindGate(api, job));
+    if (sidecar) {
+        return sidecar;
     }
     const noNode = await whyUnschedulable(api, pods);
     const text = `the pod of the Job ${name} cannot be scheduled: ${noNode} No further member was restarted. Add a node, or change nodeSelector, tolerations or jobAffinity, then run pulumi up again. See docs/production.md, 'Members and Jobs'.`;
     return noNode === undefined ? undefined : { text, polls: UNSCHEDULABLE_POLLS };
 }
 
-/** The name of a container that a webhook has added, if all of the Job's own containers have ended. */
-function remainingSidecar({ spec }: V1Job, { status }: V1Pod): string | undefined {
-    const own = spec?.template.spec?.containers.map(({ name }) => name) ?? [];
-    const remaining = (status?.containerStatuses ?? []).filter(({ state }) => !state?.terminated);
-    return remaining.some(({ name }) => own.includes(name)) ? undefined : remaining[0]?.name;
+const listUnreadyPods = async (api: ApiServer, job: V1Job): Promise<V1Pod[]> =>
+    job.status?.active && !job.status.ready ? listJobPods(api, job) : [];
+
+function findSidecar(job: V1Job, pods: V1Pod[]): Obstacle | undefined {
+    const sidecar = pods.map((pod) => remainingSidecar(job, pod)).find(Boolean);
+    if (sidecar === undefined) {
+        return undefined;
+    }
+    const text = `the ${describeSidecar(job, sidecar)}. ${SIDECAR_ADVICE} Then run pulumi up again. See docs/production.md, 'Members and Jobs'.`;
+    return { text, polls: SIDECAR_POLLS };
+}
+
+/** The gate waits for the backup before a change to end. */
+async function findSidecarBehindGate(api: ApiServer, { metadata }: V1Job): Promise<Obstacle | undefined> {
+    const { backupGate, beforeChange } = namesOf(metadata!.labels?.["k8s-app"] ?? "");
+    if (metadata!.name !== backupGate) {
+        return undefined;
+    }
+    const backup = await tryRequest(
+        api.batch.readNamespacedJob({ name: beforeChange, namespace: metadata!.namespace! }),
+    );
+    return backup && findSidecar(backup, await listUnreadyPods(api, backup));
 }
 
 /** The scheduler's reason, unless it is preempting other pods or a node is being added. */
