@@ -16,6 +16,7 @@ export const FORMATS = {
     5: "0a6a1b3",
     6: "bb0d8c0",
     7: "e3d3caff",
+    8: "f54bf1f9",
 };
 
 /** The directory with the program of that commit. It uses this checkout's packages, which have the same versions. */

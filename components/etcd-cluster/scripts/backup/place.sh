@@ -417,7 +417,7 @@ check_logins() {
 take_safety_backup() {
     if ! is_completed || ! safety_is_for_store || [ "$(cluster_state_get safety-saved)" = "$SAFETY_NONCE lost" ]; then return 0; fi
     if ! safety_is_saved; then
-        FAILED='no safety backup' RETRY='Run pulumi up again to finish the update'
+        FAILED='no safety backup' RETRY="Run pulumi up again to finish the update. If that fails too, first run 'pulumi config rm-all recoverFrom recoverSnapshot confirmRollback && pulumi up', and then etcd-cluster doctor"
         log 'the restored cluster serves; its previous data is backed up next'
         if safety_is_lost; then
             UNTOUCHED='The data is restored'
