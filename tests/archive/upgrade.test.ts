@@ -11,6 +11,7 @@ describe("an archive", () => {
         [6, true],
         [7, false],
         [7, true],
+        [8, true],
     ] as const) {
         it(`of format ${format} is restored and continued ${isEncrypted ? "with" : "without"} encryption`, () =>
             Site.with({}, async (site) => {

@@ -232,7 +232,7 @@ export class Site {
     }
 
     /** The variables that make a pod run the scripts and the program of an earlier format. */
-    async released(format: 4 | 5 | 6 | 7 = 4): Promise<NodeJS.ProcessEnv> {
+    async released(format: 4 | 5 | 6 | 7 | 8 = 4): Promise<NodeJS.ProcessEnv> {
         const directory = await programOf(FORMATS[format], this.members.directory);
         const component = `${directory}/components/etcd-cluster`;
         const entryPoints = [
