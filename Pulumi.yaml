@@ -54,7 +54,7 @@ config:
     default: ""
     description: |-
       etcd version: 3.5.37+, 3.6.18+ or 3.7.5+; with allowVulnerableVersion also 3.4.42+, 3.5.32+, 3.6.12+, 3.7.1+.
-      If not set: the version in the tag of image, otherwise 3.6.18 in a new stack.
+      If not set: the version in the tag of image, otherwise 3.7.5 in a new stack.
       A change restarts one member at a time; skipping a minor version is refused, and so is a minor downgrade without allowDowngrade.
   allowVulnerableVersion:
     default: false
@@ -82,7 +82,7 @@ config:
     default: ""
     description: |-
       Image with /bin/kubectl.
-      If not set: registry.k8s.io/kubectl:v1.36.8 in a new stack.
+      If not set: registry.k8s.io/kubectl:v1.37.4 in a new stack.
       A change restarts one member at a time.
   imagePullPolicy:
     default: IfNotPresent

@@ -32,7 +32,7 @@ import { extended } from "./update/engine/extension";
 import { isFirstUpdate, watchHistory } from "./update/engine/history";
 import { changeGuards, frozenInputs } from "./update/guards";
 import { pinKubernetesCluster } from "./update/guards/kubernetes-cluster";
-import { refuseVulnerableDefault } from "./update/guards/default-version";
+import { checkDefaultVersion } from "./update/guards/default-version";
 import { patches } from "./update/patches";
 import { secretData } from "./update/patches/secret-data";
 import { preflight } from "./update/preflight";
@@ -154,7 +154,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         });
 
         const defaultImages = registerDefaultImages(context, async ({ version }) =>
-            refuseVulnerableDefault(context, (await awaited).values, version),
+            checkDefaultVersion(context, (await awaited).values, version),
         );
         const credentials = registerCredentials(context, args);
         const token = credentials.initialClusterToken;

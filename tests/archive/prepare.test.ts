@@ -7,7 +7,7 @@ import * as path from "path";
 import { volumeSizeFor } from "../../components/etcd-cluster/settings/formats/database-quota";
 import { TESTED_VERSIONS } from "../../components/etcd-cluster/settings/formats/versions";
 import { must } from "../../tools/support/run";
-import { ETCD, NEWEST_ETCD, OTHER_ETCDS } from "../../tools/toolchain/pins";
+import { ETCD, OTHER_ETCDS, PREVIOUS_ETCD } from "../../tools/toolchain/pins";
 import { Members, VERSIONS } from "../support/archive/members";
 import {
     addClient,
@@ -358,8 +358,9 @@ describe("preparing a restore", () => {
         });
 
         it("a source from a newer etcd, with the version that fits", async () => {
-            const { snapshot } = await production(NEWEST_ETCD);
-            const prepared = preparation({ snapshot, stack: await cluster(), env: { DESIRED_VERSION: ETCD } });
+            const { snapshot } = await production();
+            const stack = await cluster(PREVIOUS_ETCD);
+            const prepared = preparation({ snapshot, stack, env: { DESIRED_VERSION: PREVIOUS_ETCD } });
             const fitting = Object.values(TESTED_VERSIONS).at(-1)!;
             assert.match((await prepared.prepare())!, new RegExp(`^version: .* Set version to ${fitting} `));
             assert.equal(fs.existsSync(`${prepared.directory}/work/proof`), false);

@@ -40,7 +40,7 @@ describe("the survey of the store", () => {
                 finding,
                 new RegExp(`^found: The newest point is archive:\\S+, revision ${await site.members.revision()} `),
             );
-            assert.match(finding, /namespace test, stack project\/old\).* version 3\.6\.\d+, storageSize 1Gi$/);
+            assert.match(finding, /namespace test, stack project\/old\).* version 3\.7\.\d+, storageSize 1Gi$/);
             assert.equal(await survey(site, { SET_NAME: "another" }), "empty");
         }));
 

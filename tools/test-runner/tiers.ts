@@ -95,7 +95,7 @@ export const scripts: Tier = {
     open: ({ grep }) => inSandbox(scriptsEnvironment, 900, grep),
 };
 
-const ARCHIVE = [...SCRIPTS, otherEtcd("3.4"), otherEtcd("3.7")];
+const ARCHIVE = [...SCRIPTS, otherEtcd("3.4"), otherEtcd("3.6")];
 
 /** The archiver and the replay, with every etcd version that they support. */
 export const archive: Tier = {
@@ -255,9 +255,9 @@ function onOneNode(name: string, tools: string[] = [], more?: () => Promise<Extr
 }
 
 export const journey = onCluster("journey", { nodes: 3 });
-export const upgrade = onCluster("upgrade", { nodes: 3 });
+export const upgrade = onCluster("upgrade", { nodes: 3, tools: [otherEtcd("3.6")] });
 export const availability = onCluster("availability", { nodes: 3 });
-export const cluster = onOneNode("cluster", ["kube-network-policies"], async () => ({
+export const cluster = onOneNode("cluster", ["kube-network-policies", otherEtcd("3.6")], async () => ({
     env: { TEST_PROMETHEUS_OPERATOR: await prometheusOperatorDefinitions() },
 }));
 export const plugins = onOneNode("plugins");
@@ -267,10 +267,10 @@ export const drills = onOneNode("drills", [ADOPTED_ETCD, ...Object.keys(OTHER_ET
     env: { TEST_AZURITE: await azurite(), TEST_PROMETHEUS_OPERATOR: await prometheusOperatorDefinitions() },
 }));
 
-const MIGRATION = [otherEtcd("3.5"), ...CHART_ETCDS.map(chartEtcd)];
+const MIGRATION = [otherEtcd("3.5"), otherEtcd("3.6"), ...CHART_ETCDS.map(chartEtcd)];
 
 /** `etcd-cluster migrate from`, with the etcd versions of the Bitnami chart. */
-export const migration = onCluster("migration", { nodes: 1, tools: [...MIGRATION, otherEtcd("3.7")] });
+export const migration = onCluster("migration", { nodes: 1, tools: MIGRATION });
 
 export const examples = onOneNode("examples", ["pulumi-yaml"], async () => ({
     env: { TEST_EXAMPLES: await examplePrograms(), TEST_USER_PROJECTS: await userProjects() },

@@ -20,7 +20,7 @@ export const PULUMI_YAML = "1.41.1";
 export const KUBECTL = "1.36.8";
 /** A version that releases.ts has binaries of. `TEST_KUBERNETES` selects another one to test on. */
 export const KUBERNETES = process.env.TEST_KUBERNETES ?? "1.34.3";
-export const ETCD = "3.6.18";
+export const ETCD = "3.7.5";
 /**
  * One release of each other supported minor version, with the version of its Go module, for the upgrade from the oldest
  * to the newest. etcd 3.4 has only pseudo-versions, and this is the newest that the module proxy serves. It is older
@@ -29,13 +29,14 @@ export const ETCD = "3.6.18";
 export const OTHER_ETCDS: Record<string, string> = {
     "3.4.31": "v0.5.0-alpha.5.0.20240320135013-950cd5fbe6ca",
     "3.5.37": "v3.5.37",
-    "3.7.5": "v3.7.5",
+    "3.6.18": "v3.6.18",
 };
 /** An unsupported version that old plain-YAML StatefulSets run. Used only to test adoption. */
 export const ADOPTED_ETCD = required("etcd-3.3", "github.com/coreos/etcd").replace("+incompatible", "");
 /** The versions in releases 10.1, 11.3 and 12.0 of the Bitnami chart. Used only to test `migrate from`. */
 export const CHART_ETCDS = ["3.5.14", "3.5.21", "3.6.4"];
-export const NEWEST_ETCD = Object.keys(OTHER_ETCDS).sort().at(-1)!;
+/** The minor version before the default. */
+export const PREVIOUS_ETCD = Object.keys(OTHER_ETCDS).sort().at(-1)!;
 /** The version of the default toolbox image. */
 export const BUSYBOX = "1.37.0";
 export const COREDNS = required("addons", "github.com/coredns/coredns");

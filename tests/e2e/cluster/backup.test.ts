@@ -85,10 +85,10 @@ async function keepsItsImageAfterATypo(stack: EtcdStack): Promise<void> {
     const images = async () => (await stack.kubectl("get", "cronjobs", "-o", "jsonpath={..image}")).split(" ").sort();
     const before = await images();
     // An unreachable registry would be retried for ten minutes.
-    await stack.configureAll({ version: "3.6.99", imagePullPolicy: "Never", backup: { beforeChange: "off" } });
+    await stack.configureAll({ version: "3.7.99", imagePullPolicy: "Never", backup: { beforeChange: "off" } });
     const { ok, text } = await stack.up();
     assert.equal(ok, false, text);
-    assert.match(text, /the etcd image cannot be pulled: .*3\.6\.99/);
+    assert.match(text, /the etcd image cannot be pulled: .*3\.7\.99/);
     assert.deepEqual(await images(), before);
 }
 

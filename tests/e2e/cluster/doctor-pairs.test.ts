@@ -74,7 +74,7 @@ describe("etcd-cluster doctor leads out of", function () {
         },
         "a hung disk": async () => ({ id: "disk-hung", cleanUp: await freeze(await volumeOf(stack, 2)) }),
         async "a failed rollout"() {
-            await stack.configure({ version: "3.6.18", image: "etcd.invalid/etcd:none", imagePullPolicy: "Never" });
+            await stack.configure({ version: "3.7.5", image: "etcd.invalid/etcd:none", imagePullPolicy: "Never" });
             const { text } = await stack.up();
             // Pulumi prints the diagnostics of different resources in random order.
             assert.match(text, /^ +error: the Job \S+ failed: .*cannot be pulled.*pulumi up again/m);

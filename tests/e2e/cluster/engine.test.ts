@@ -40,7 +40,7 @@ describe("engine behaviour", () => {
                 /storageClass changes from the default to "other"/,
                 /storageSelector changes from .* to \{"a":"b"\}/,
                 /initialClusterToken cannot be changed from the default to "other"/,
-                /version cannot be changed from 3.6.18 to 3.4.42: all members have used the newer minor/,
+                /version cannot be changed from 3.7.5 to 3.4.42: all members have used the newer minor/,
                 /rootPassword cannot be changed: /,
                 /tls cannot be changed from generated to off in one step/,
                 /nothing was changed/,
@@ -137,7 +137,7 @@ describe("engine behaviour", () => {
             await stack.configure({
                 replicas: 1,
                 storageSize: "1Gi",
-                version: "3.6.18",
+                version: "3.7.5",
                 clientServiceType: "ClusterIP",
             });
             await stack.unset("kubernetes:context");

@@ -12,7 +12,7 @@ import { kubectl } from "../../support/e2e/kubectl";
 import { TestStack } from "../../support/e2e/engine";
 import { waitFor } from "../../support/shell/wait";
 
-const IMAGE = "gcr.io/etcd-development/etcd:v3.6.18";
+const IMAGE = "gcr.io/etcd-development/etcd:v3.7.5";
 const NAMES = [0, 1].map((n) => `composed-${randomBytes(4).toString("hex")}-${n}`);
 
 /** A program whose namespace, password and image are Outputs of other resources. */
@@ -26,7 +26,7 @@ const program = (name: string, image: string, more: EtcdClusterArgs, opts?: pulu
     const args: EtcdClusterArgs = {
         replicas: 1,
         tls: "off",
-        version: "3.6.18",
+        version: "3.7.5",
         namespace: namespace.metadata.name,
         // Unknown at preview, like the image name from a registry in the same program.
         image: new random.RandomString("digest", { length: 8 }).result.apply(() => image),
@@ -62,13 +62,13 @@ describe("outputs of other resources as arguments", () => {
         const [name, other] = NAMES as [string, string];
         const later = (text: string) => new Promise<string>((resolve) => setImmediate(() => resolve(text)));
         const bad: EtcdClusterArgs = { storageClass: later("Fast") as pulumi.Input<string> };
-        const stack = await TestStack.create(program(name, "UPPER:v3.6.18", bad));
+        const stack = await TestStack.create(program(name, "UPPER:v3.7.5", bad));
         try {
             const preview = await stack.preview();
             assert.match(preview.text, /has 1 problem:\s+storageClass is "Fast"; allowed: the name of a StorageClass/);
             const refused = await stack.up();
             assert.ok(!refused.ok);
-            assert.match(refused.text, /has 2 problems:\s+image is "UPPER:v3.6.18"; .*\s+storageClass is "Fast"; /);
+            assert.match(refused.text, /has 2 problems:\s+image is "UPPER:v3.7.5"; .*\s+storageClass is "Fast"; /);
             // "etcd" is the component itself, where the update was refused.
             const made = madeBy(refused).filter((each) => !each.startsWith("default_"));
             assert.deepEqual(made.sort(), ["apps", "digest", "etcd", "password"]);

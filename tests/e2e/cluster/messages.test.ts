@@ -55,7 +55,7 @@ const cases: Case[] = [
     },
     {
         what: "a missing image that may not be pulled",
-        settings: { storageClass: CLASS, version: "3.6.18", image: "etcd.invalid/etcd:none", imagePullPolicy: "Never" },
+        settings: { storageClass: CLASS, version: "3.7.5", image: "etcd.invalid/etcd:none", imagePullPolicy: "Never" },
         says: /the etcd image cannot be pulled: .*etcd\.invalid\/etcd:none.* is not present with pull policy of Never/,
     },
     {

@@ -168,9 +168,9 @@ describe("everyday commands", () => {
             await stack.kubectl("delete", "jobs", "--all");
             const refreshed = await stack.refresh("--run-program");
             assert.ok(refreshed.ok, refreshed.text);
-            await stack.configure({ version: "3.5.37" });
+            await stack.configure({ version: "3.6.18" });
             assertFails(await stack.preview(), /this is a downgrade/);
-            await stack.configure({ version: "3.7.5" });
+            await stack.configure({ version: "3.7.99" });
             const upgrade = await stack.preview();
             assert.ok(upgrade.ok, upgrade.text);
         }),

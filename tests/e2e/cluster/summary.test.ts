@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 
 import { clientSecretName } from "../../../components/etcd-cluster/names";
-import { ETCD, NEWEST_ETCD } from "../../../tools/toolchain/pins";
+import { ETCD, PREVIOUS_ETCD } from "../../../tools/toolchain/pins";
 import { secretOf } from "../../support/e2e/application-secret";
 import { createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";
 import { changed, EtcdStack, type Outcome } from "../../support/e2e/stack";
@@ -21,6 +21,7 @@ describe("the output of a preview and of an update", () => {
     before(async () => {
         stack = await EtcdStack.create({
             replicas: 1,
+            version: PREVIOUS_ETCD,
             backup: ON_VOLUME,
             clients: { app: { access: [{ prefix: "/app/" }] } },
         });
@@ -31,7 +32,7 @@ describe("the output of a preview and of an update", () => {
     it("announces a new cluster, and counts its members", async () => {
         const preview = await stack.preview();
         const { text } = await stack.upped("--suppress-outputs");
-        assertSays(preview, `Starts 1 member with etcd ${ETCD}.`);
+        assertSays(preview, `Starts 1 member with etcd ${PREVIOUS_ETCD}.`);
         assert.match(text, /1 of 1 members/);
     });
 
@@ -61,16 +62,15 @@ describe("the output of a preview and of an update", () => {
     });
 
     it("names a new version, the restarts and the backup", async () => {
-        await stack.configure({ version: NEWEST_ETCD });
+        await stack.configure({ version: ETCD });
         assertSays(
             await stack.preview(),
-            `Upgrades etcd from ${ETCD} to ${NEWEST_ETCD}. Restarts 3 members one at a time, after a backup. Service continues.`,
+            `Upgrades etcd from ${PREVIOUS_ETCD} to ${ETCD}. Restarts 3 members one at a time, after a backup. Service continues.`,
         );
     });
 
     it("names the restarts for new podLabels", async () => {
-        await stack.unset("version");
-        await stack.configure({ podLabels: { team: "a" } });
+        await stack.configure({ version: PREVIOUS_ETCD, podLabels: { team: "a" } });
         assertSays(
             await stack.preview(),
             "Changes the pods' labels. Restarts 3 members one at a time, without a backup. Service continues.",

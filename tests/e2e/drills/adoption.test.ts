@@ -141,7 +141,7 @@ async function backUpWithoutAuth(stack: EtcdStack): Promise<void> {
 async function upgradeAndTurnOnTls({ stack, client }: Old, plain: EtcdView): Promise<void> {
     await stack.unset("image");
     await stack.unset("allowVulnerableVersion");
-    for (const version of [Object.keys(OTHER_ETCDS).find((each) => each.startsWith("3.5."))!, ETCD]) {
+    for (const version of [...Object.keys(OTHER_ETCDS).sort().slice(1), ETCD]) {
         await stack.configure({ version });
         await stack.upped();
     }

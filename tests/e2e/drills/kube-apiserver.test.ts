@@ -6,7 +6,7 @@ import * as path from "path";
 
 import { CoreV1Api, KubeConfig, type V1ConfigMap } from "@kubernetes/client-node";
 
-import { ETCD, NEWEST_ETCD } from "../../../tools/toolchain/pins";
+import { ETCD, PREVIOUS_ETCD } from "../../../tools/toolchain/pins";
 import { mountSecret, presentCertificateOf } from "../../support/e2e/application-secret";
 import { Bucket } from "../../support/bucket";
 import { loseAllVolumes } from "../../support/e2e/backups";
@@ -80,7 +80,7 @@ class Load {
 describe("a kube-apiserver", () => {
     it("compacts, and loses no object while members are added, replaced and restarted", async function () {
         this.timeout(2_400_000);
-        await EtcdStack.with(SETTINGS, async (stack) => {
+        await EtcdStack.with({ ...SETTINGS, version: PREVIOUS_ETCD }, async (stack) => {
             await typed(stack, ...runbook("Create its user", README));
             const directory = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "kube-apiserver-"));
             const store = await mounted(stack, path.join(directory, "etcd"));
@@ -110,8 +110,8 @@ describe("a kube-apiserver", () => {
                         },
                     ],
                     [
-                        `upgrade etcd ${ETCD} to ${NEWEST_ETCD}`,
-                        () => stack.configure({ version: NEWEST_ETCD }).then(() => stack.upped()),
+                        `upgrade etcd ${PREVIOUS_ETCD} to ${ETCD}`,
+                        () => stack.configure({ version: ETCD }).then(() => stack.upped()),
                     ],
                 ];
                 for (const [what, step] of steps) {

@@ -1,7 +1,7 @@
 // The chart's last release with etcd 3.5 can be joined: the result survives the upgrade to 3.6, which reads the members differently.
 import assert from "node:assert/strict";
 
-import { ETCD } from "../../../tools/toolchain/pins";
+import { PREVIOUS_ETCD } from "../../../tools/toolchain/pins";
 import { Chart, PAUSED, useChart } from "../../support/chart/chart";
 import { cliOk } from "../../support/e2e/cli";
 import { waitFor } from "../../support/shell/wait";
@@ -38,9 +38,9 @@ describe("one member of etcd 3.5.21 without auth", function () {
     });
 
     it("does not return in an upgrade to 3.6, and no member becomes a learner again", async () => {
-        await chart.stack.configure({ version: ETCD });
+        await chart.stack.configure({ version: PREVIOUS_ETCD });
         await chart.stack.upped();
-        assert.deepEqual(await states(), Array(3).fill(`${ETCD} healthy`));
+        assert.deepEqual(await states(), Array(3).fill(`${PREVIOUS_ETCD} healthy`));
         for (const ordinal of [0, 1, 2]) {
             assert.match(await cliOk(chart.stack, `etcdctl --member ${ordinal} -- member list`), /^(.*, false\n){3}$/);
         }

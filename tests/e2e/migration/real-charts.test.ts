@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
-import { NEWEST_ETCD } from "../../../tools/toolchain/pins";
+import { ETCD } from "../../../tools/toolchain/pins";
 import { Chart, FAILED, PAUSED, REFUSED, useChart } from "../../support/chart/chart";
 import { NAME } from "../../support/chart/manifests";
 import { readValues } from "../../support/chart/values";
@@ -34,7 +34,7 @@ describe("a chart with long election timeouts", function () {
 
 describe("a chart with small volumes and a member that is down, copied to the newest etcd", function () {
     const values = { ...readValues("small-volumes"), leaseSeconds: 900 };
-    const chart = useChart(this, new Chart(values, { version: NEWEST_ETCD }));
+    const chart = useChart(this, new Chart(values, { version: ETCD }));
     const etcdctl = (words: string) => cliOk(chart.stack, `etcdctl -- ${words}`);
     const assertFrozen = () => assert.rejects(chart.inPod("etcdctl put late x"), /database space exceeded/);
     let lease: string;

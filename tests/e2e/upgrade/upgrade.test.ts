@@ -5,6 +5,7 @@ import {
     DEFAULT_IMAGES,
     ETCD_REPOSITORY,
     FORMAT_5_IMAGES,
+    FORMAT_8_IMAGES,
 } from "../../../components/etcd-cluster/settings/formats/default-images";
 import { CHECKOUT } from "../../../tools/support/paths";
 import { collect } from "../../../tools/support/run";
@@ -65,7 +66,7 @@ describe("an upgrade of the program", () => {
                 if (Number(format) <= 5) {
                     await followVersionRefusal(stack);
                     before.delete(`${ETCD_REPOSITORY}:v${FORMAT_5_IMAGES.version}`);
-                    before.add(`${ETCD_REPOSITORY}:v${DEFAULT_IMAGES.version}`);
+                    before.add(`${ETCD_REPOSITORY}:v${FORMAT_8_IMAGES.version}`);
                 }
                 await world.judged(`format-${format}`, false, async () => {
                     const { fewest, order, restarts } = await watched(world, () => stack.upped());

@@ -8,7 +8,7 @@ import { warningsDuring } from "./mocks";
 import { validated } from "./validation";
 
 /** The outputs of the previous update. A failed one leaves none. */
-export const SUCCEEDED = { version: "3.6.18" };
+export const SUCCEEDED = { version: "3.7.5" };
 export const FAILED = {};
 
 export interface Verdict {

@@ -15,8 +15,8 @@ const FAST: Args = { ...SLOW, storageClass: "fast" };
 const SMALL: Args = { ...SLOW, storageSize: "1Gi" };
 const SELECTED: Args = { ...SLOW, storageSelector: { a: "1", b: "2" } };
 const RUNNING: Args = { version: SUCCEEDED.version };
-const UPGRADE: Args = { version: "3.7.5" };
-const PATCH: Args = { version: "3.6.99" };
+const DOWNGRADE: Args = { version: "3.6.18", allowDowngrade: true };
+const PATCH: Args = { version: "3.7.99" };
 
 const CONFIRM = /which needs new volumes.* To confirm:/;
 const UNFINISHED = /confirmStorageMigration cannot be removed yet/;
@@ -44,12 +44,12 @@ describe("the guard on storage changes", () => {
         ["the removal of the confirmation", confirmed(FAST), FAST, undefined, UNFINISHED],
         ["an unconfirmed way back", confirmed(FAST), SLOW, CONFIRM, undefined],
         ["an unconfirmed way back to a larger size", confirmed(SMALL), SLOW],
-        ["an upgrade with a new migration", SLOW, confirmed({ ...FAST, ...UPGRADE }), VERSION, VERSION],
+        ["a downgrade with a new migration", SLOW, confirmed({ ...FAST, ...DOWNGRADE }), VERSION, VERSION],
         ["a patch with a new migration", { ...SLOW, ...RUNNING }, confirmed({ ...FAST, ...PATCH }), VERSION, VERSION],
         ["a patch of the default with a new migration", SLOW, confirmed({ ...FAST, ...PATCH }), VERSION, undefined],
         ["a migration that sets the running version", SLOW, confirmed({ ...FAST, ...RUNNING })],
         ["a migration that leaves the version to the default", { ...SLOW, ...RUNNING }, confirmed(FAST)],
-        ["an upgrade with the way back", confirmed(FAST), confirmed({ ...SLOW, ...UPGRADE }), VERSION, VERSION],
+        ["a downgrade with the way back", confirmed(FAST), confirmed({ ...SLOW, ...DOWNGRADE }), VERSION, VERSION],
         ["an upgrade with the same confirmation", confirmed(FAST), confirmed({ ...FAST, ...PATCH })],
     ];
 

@@ -1,13 +1,14 @@
 // The guard on changes of version.
 import assert from "node:assert/strict";
 
+import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
 import { VERSION_GUARD } from "../../../components/etcd-cluster/update/guards/version";
 
 type Versions = Record<string, unknown>;
 
-const versionRefusals = ({ running, attempted, desired, allowDowngrade, allowedDowngrade }: Versions) =>
+const versionRefusals = ({ running, attempted, desired, allowDowngrade, allowedDowngrade, defaultVersion }: Versions) =>
     VERSION_GUARD.refusals({
-        before: { version: attempted, allowDowngrade: allowedDowngrade },
+        before: { version: attempted, allowDowngrade: allowedDowngrade, defaultVersion },
         after: { version: desired, allowDowngrade },
         outputs: { version: running },
         succeeded: running !== undefined,
@@ -70,6 +71,18 @@ describe("a change of version", () => {
         assert.deepEqual(versionRefusals(failed("3.6.16", "3.6.17")), []);
         assert.match(versionRefusals(failed("3.6.16", "3.7.1")).join(), /the last pulumi up failed/);
         assert.match(versionRefusals(failed("3.6.16", "3.4.42")).join(), /the last pulumi up failed/);
+    });
+
+    it("is judged by the stack's own default if version is not set", () => {
+        const { version: unset, defaultVersion } = VERSION_GUARD.record!(resolve({}), {});
+        const onFormat8 = (versions: Versions) => versionRefusals({ desired: unset, ...versions }).join();
+        const onNewStack = (versions: Versions) => onFormat8({ defaultVersion, ...versions });
+        assert.equal(onFormat8({ running: "3.6.18", attempted: "3.6.x" }), "");
+        assert.equal(onFormat8({ running: "3.5.37", attempted: "3.5.37" }), "");
+        assert.match(onFormat8({ running: "3.7.5", attempted: "3.7.5" }), /to 3\.6\.x: this is a downgrade/);
+        assert.match(onFormat8({ attempted: unset, desired: "3.7.5" }), /the last pulumi up failed/);
+        assert.equal(onNewStack({ running: "3.7.5", attempted: "3.7.5" }), "");
+        assert.match(onNewStack({ running: "3.5.37", attempted: "3.5.37" }), /one minor version at a time/);
     });
 
     it("is left to etcd if the stack recorded no version", () => {

@@ -83,7 +83,7 @@ describe("etcd flags", () => {
             /it exists in 3\.5, 3\.6, 3\.7/,
         );
         const gated = { "experimental-initial-corrupt-check": "true" };
-        assert.deepEqual(problemsWith(gated), []);
+        assert.deepEqual(problemsWith(gated, { version: "3.6.18" }), []);
         assert.match(problemsWith(gated, { version: "3.7.5" }).join(), /etcd 3\.7 does not have.*feature-gates/);
     });
 

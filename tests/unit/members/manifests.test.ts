@@ -169,7 +169,7 @@ describe("the ConfigMaps and the disruption budget", () => {
         assert.deepEqual(metadata.annotations, {
             "pulumi.com/patchForce": "true",
             "etcd-cluster/size-at-formation": "3",
-            "etcd-cluster/etcd-minor": "3.6",
+            "etcd-cluster/etcd-minor": "3.7",
         });
         for (let replicas = 2; replicas <= 9; replicas++) {
             const { spec } = disruptionBudget(optionsOf({ replicas })) as any;

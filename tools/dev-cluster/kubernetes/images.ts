@@ -13,6 +13,7 @@ import {
     DEFAULT_IMAGES,
     ETCD_REPOSITORY,
     FORMAT_5_IMAGES,
+    FORMAT_8_IMAGES,
 } from "../../../components/etcd-cluster/settings/formats/default-images";
 import { ADOPTED_ETCD, BUSYBOX, CHART_ETCDS, ETCD, OTHER_ETCDS, VERSITYGW } from "../../toolchain/pins";
 import { KUBECTL_NEEDS } from "../../toolchain/releases";
@@ -42,6 +43,7 @@ function etcd(tag: string, suffix: string): Image {
     const programs = ["etcd", "etcdctl", ...(tag === OLDEST ? [] : ["etcdutl"])];
     return {
         name: `${ETCD_REPOSITORY}:${tag}`,
+        aliases: tag === `v${FORMAT_8_IMAGES.version}` ? [`${ETCD_REPOSITORY}:v${FORMAT_5_IMAGES.version}`] : [],
         files: Object.fromEntries(programs.map((program) => [`usr/local/bin/${program}`, program + suffix])),
     };
 }
@@ -68,7 +70,7 @@ export const IMAGES: Record<string, Image> = {
         files: { "bin/busybox": "busybox" },
         links: Object.fromEntries(["sh", "mkdir", "rm", "sleep", "cat"].map((applet) => [`bin/${applet}`, "busybox"])),
     },
-    etcd: { ...etcd(`v${ETCD}`, ""), aliases: [`${ETCD_REPOSITORY}:v${FORMAT_5_IMAGES.version}`] },
+    etcd: etcd(`v${ETCD}`, ""),
     ...Object.fromEntries(
         Object.keys(OTHER_ETCDS).map((version) => [otherTag(version), etcd(otherTag(version), `-${version}`)]),
     ),
@@ -103,7 +105,11 @@ export const IMAGES: Record<string, Image> = {
     // The backup store of the tutorial and the tests.
     versitygw: { name: `ghcr.io/versity/versitygw:v${VERSITYGW}`, files: { "usr/local/bin/versitygw": "versitygw" } },
     // Always tagged as the program's default image, even when another Kubernetes version is tested.
-    kubectl: { name: DEFAULT_IMAGES.kubectl, aliases: [FORMAT_5_IMAGES.kubectl], files: { "bin/kubectl": "kubectl" } },
+    kubectl: {
+        name: DEFAULT_IMAGES.kubectl,
+        aliases: [FORMAT_5_IMAGES.kubectl, FORMAT_8_IMAGES.kubectl],
+        files: { "bin/kubectl": "kubectl" },
+    },
 };
 
 const PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";

@@ -5,13 +5,14 @@ import {
     SUPPORTED_VERSIONS,
     versionOfImage,
 } from "../formats/versions";
+import { usesDefaultVersion } from "../topics/images";
 import type { EtcdClusterArgs } from "../types";
 import { conflict, warning, type FeatureCheck } from "./findings";
 
 const EXEMPTING = ["allowVulnerableVersion", "recoverFrom", "recoverSnapshot", "acceptVolumes"] as const;
 
 /** Whether a vulnerable version is accepted. A recovery or restore must never wait for an upgrade. */
-export const mayBeVulnerable = (args: Pick<EtcdClusterArgs, (typeof EXEMPTING)[number]>): boolean =>
+const mayBeVulnerable = (args: Pick<EtcdClusterArgs, (typeof EXEMPTING)[number]>): boolean =>
     EXEMPTING.some((key) => args[key] !== undefined && args[key] !== false);
 
 export const vulnerabilityWarning = (version: string): string =>
@@ -44,7 +45,11 @@ export const IMAGE_CHECKS: FeatureCheck[] = [
             !isSafeVersion(version) && { key, value: args[key], fix }
         );
     }),
-    warning(["version"], ({ version }) => !isSafeVersion(version) && vulnerabilityWarning(version)),
+    // update/guards/default-version.ts checks a version that the stack has remembered.
+    warning(
+        ["version", "image"],
+        ({ version }, args) => !usesDefaultVersion(args) && !isSafeVersion(version) && vulnerabilityWarning(version),
+    ),
     // A tag without a version may point to busybox 1.38.0.
     warning(
         ["toolboxImage"],

@@ -1,7 +1,10 @@
+import { DEFAULT_VERSIONS } from "../formats/default-images";
 import { flagConflicts, flagProblem } from "../formats/flags";
 import { supportsV2 } from "../formats/versions";
 import type { Options } from "../options";
 import { SIZING_KEYS, sizingWarnings } from "../options/sizing";
+import { usesDefaultVersion } from "../topics/images";
+import type { PlainArgs } from "../values/setting";
 import { conflict, warning, type FeatureCheck, type Findings } from "./findings";
 
 /** An election may take twice this long, and a quorum has a minute to veto a recovery. */
@@ -46,11 +49,16 @@ export const SERVER_CHECKS: FeatureCheck[] = [
 ];
 
 /** Reserved, unknown and invalid flags. Conflicts between flags are reported only if there are none of those. */
-function flagProblems({ etcdFlags, version, tls }: Options<"etcdFlags" | "version">): Findings {
+function flagProblems(
+    { etcdFlags, version, tls }: Options<"etcdFlags" | "version">,
+    args: Pick<PlainArgs, "version" | "image">,
+): Findings {
+    const versions = usesDefaultVersion(args) ? DEFAULT_VERSIONS : [version];
     const problem = (name: string, fix: string) => ({ key: `etcdFlags.${name}`, value: etcdFlags[name], fix });
     const invalid = Object.entries(etcdFlags).flatMap(([name, value]) => {
-        const fix = flagProblem(name, value, version);
-        return fix === undefined ? [] : [problem(name, fix)];
+        const [fix, ...others] = versions.map((each) => flagProblem(name, value, each));
+        // If the answer depends on the stack's default, update/guards/default-version.ts gives it.
+        return fix !== undefined && others.every((other) => other === fix) ? [problem(name, fix)] : [];
     });
     return invalid.length > 0
         ? invalid

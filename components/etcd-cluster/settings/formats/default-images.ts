@@ -5,7 +5,6 @@ export const ETCD_REPOSITORY = "gcr.io/etcd-development/etcd";
 
 /** The default images are stored in the stack's state, so the field names must stay. */
 export interface DefaultImages {
-    /** Checks and flags assume that all stacks have the same default minor version. */
     version: string;
     kubectl: string;
     rclone: string;
@@ -13,8 +12,8 @@ export interface DefaultImages {
 }
 
 export const DEFAULT_IMAGES: DefaultImages = {
-    version: TESTED_VERSIONS["3.6"]!,
-    kubectl: "registry.k8s.io/kubectl:v1.36.8",
+    version: TESTED_VERSIONS["3.7"]!,
+    kubectl: "registry.k8s.io/kubectl:v1.37.4",
     rclone: "docker.io/rclone/rclone:1.76.1",
     node: "docker.io/library/node:26.15.1-alpine",
 };
@@ -26,3 +25,14 @@ export const FORMAT_5_IMAGES: DefaultImages = {
     rclone: "docker.io/rclone/rclone:1.76.0",
     node: "docker.io/library/node:22.22.0-alpine",
 };
+
+/** The defaults of format 8. */
+export const FORMAT_8_IMAGES: DefaultImages = {
+    version: "3.6.18",
+    kubectl: "registry.k8s.io/kubectl:v1.36.8",
+    rclone: "docker.io/rclone/rclone:1.76.1",
+    node: "docker.io/library/node:26.15.1-alpine",
+};
+
+/** One version of each minor that a stack may have as its default. */
+export const DEFAULT_VERSIONS: string[] = [FORMAT_8_IMAGES.version, DEFAULT_IMAGES.version];

@@ -4,7 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { derive } from "../../util/unresolved";
 import { DEFAULT_IMAGES, ETCD_REPOSITORY, type DefaultImages } from "../formats/default-images";
 import { EACH_SETTING } from "../topics";
-import { mirrored, selectVersion } from "../topics/images";
+import { mirrored, usesDefaultVersion } from "../topics/images";
 import type { EtcdClusterArgs } from "../types";
 import type { PlainArgs } from "../values/setting";
 import type { EtcdOptions, Images, Options } from ".";
@@ -13,7 +13,7 @@ import type { EtcdOptions, Images, Options } from ".";
 export function optionsFrom(
     args: EtcdClusterArgs,
     checked: EtcdClusterArgs = args,
-    defaults?: Promise<DefaultImages>,
+    defaults: pulumi.Input<DefaultImages> = DEFAULT_IMAGES,
 ): Options {
     const options = EACH_SETTING.filter(([, { secret }]) => !secret).map(([key, setting]) => [
         key,
@@ -22,19 +22,26 @@ export function optionsFrom(
             : (checked[key] ?? setting.default ?? setting.fallback),
     ]);
     const layouts = EACH_SETTING.flatMap(([key, { layout }]) => (layout ? [[key, layout.facts(args)]] : []));
+    const values = Object.fromEntries(options) as Partial<Options> & { version: pulumi.Input<string> };
+    if (usesDefaultVersion(args)) {
+        values.version = derive(defaults, (plain) => plain.version);
+    }
     return {
-        ...Object.fromEntries(options),
+        ...values,
         layout: Object.fromEntries(layouts),
-        images: selectImages(checked, defaults),
+        images: selectImages(checked, values.version, defaults),
     } as Options;
 }
 
 export const resolve = (args: PlainArgs): EtcdOptions => optionsFrom(args) as EtcdOptions;
 
 /** Chooses each image: the user's, or else the stack's default. */
-function selectImages(args: EtcdClusterArgs, defaults: pulumi.Input<DefaultImages> = DEFAULT_IMAGES): Images {
+function selectImages(
+    args: EtcdClusterArgs,
+    version: pulumi.Input<string>,
+    defaults: pulumi.Input<DefaultImages>,
+): Images {
     const byDefault = (key: keyof DefaultImages): pulumi.Input<string> => derive(defaults, (plain) => plain[key]);
-    const version = selectVersion(args, byDefault("version"));
     const etcd = derive(version, (plain) => `${ETCD_REPOSITORY}:v${plain}`);
     // If one field of `backup` is an Output, the validation has turned the whole object into one.
     const fromBackup = (field: "image" | "nodeImage", fallback: pulumi.Input<string>): pulumi.Input<string> =>

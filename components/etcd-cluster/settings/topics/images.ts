@@ -18,13 +18,17 @@ export const mirrored = ({ imageRegistry }: EtcdClusterArgs, image: pulumi.Input
         plain.imageRegistry === undefined ? plain.image : `${plain.imageRegistry}/${plain.image}`,
     );
 
-export const selectVersion = (
-    { version, image }: EtcdClusterArgs,
-    fallback: pulumi.Input<string>,
-): pulumi.Input<string> =>
-    version === undefined
-        ? derive({ image, fallback }, (plain) => (plain.image && versionOfImage(plain.image)) ?? plain.fallback)
-        : derive(version, (given) => given.replace(/^v/, ""));
+/** Whether the stack runs the etcd version that it has remembered from its first update. */
+export const usesDefaultVersion = ({ version, image }: Pick<EtcdClusterArgs, "version" | "image">): boolean =>
+    version === undefined && image === undefined;
+
+/** The version that the arguments name, or else that of a new stack. */
+function selectVersion({ version, image }: EtcdClusterArgs): pulumi.Input<string> {
+    if (version !== undefined) {
+        return derive(version, (given) => given.replace(/^v/, ""));
+    }
+    return image === undefined ? VERSION : derive(image, (given) => versionOfImage(given) ?? VERSION);
+}
 
 /** A registry host with an optional path and no tag. */
 const isRegistry: Check = (value) =>
@@ -40,11 +44,11 @@ export const IMAGES = {
         spelling: lowerCase,
         allowed: SUPPORTED_VERSIONS,
         defaultText: `the version in the tag of \`image\`, otherwise \`${VERSION}\` in a new stack`,
-        // An older stack may run another patch; see `options.images.version`.
-        option: (args) => selectVersion(args, VERSION),
+        // options/resolve.ts replaces the default with the one that the stack has remembered.
+        option: selectVersion,
         description: `etcd version: ${SUPPORTED_VERSIONS_SHORT}`,
         details: `In full: ${SUPPORTED_VERSIONS}. An unfinished upgrade can always be reverted`,
-        examples: ["3.7.5", "3.7.6"],
+        examples: ["3.7.6", "3.7.7"],
         change: `${RESTARTS}; skipping a minor version is refused, and so is a minor downgrade without \`allowDowngrade\``,
     },
     allowVulnerableVersion: {

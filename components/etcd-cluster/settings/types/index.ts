@@ -79,7 +79,7 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      * allowVulnerableVersion also 3.4.42+, 3.5.32+, 3.6.12+, 3.7.1+. An unfinished upgrade can always be reverted.
      * Changing it restarts one member at a time; skipping a minor version is refused, and so is a minor downgrade
      * without `allowDowngrade`.
-     * @default the version in the tag of `image`, otherwise `3.6.18` in a new stack
+     * @default the version in the tag of `image`, otherwise `3.7.5` in a new stack
      */
     version?: pulumi.Input<string>;
     /**
@@ -109,7 +109,7 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
     toolboxImage?: pulumi.Input<string>;
     /**
      * Image with `/bin/kubectl`. Changing it restarts one member at a time.
-     * @default `registry.k8s.io/kubectl:v1.36.8` in a new stack
+     * @default `registry.k8s.io/kubectl:v1.37.4` in a new stack
      */
     kubectlImage?: pulumi.Input<string>;
     /**

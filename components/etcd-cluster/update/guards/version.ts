@@ -3,18 +3,40 @@
  * and from 3.6 on an explicit downgrade by one minor version. etcd refuses other changes too, but only after the first member has
  * restarted.
  */
-import { DEFAULT_IMAGES } from "../../settings/formats/default-images";
+import { DEFAULT_IMAGES, FORMAT_8_IMAGES } from "../../settings/formats/default-images";
 import { input, resolved } from "../../settings/options";
+import { usesDefaultVersion } from "../../settings/topics/images";
 import type { Change, Guard } from "./guard";
 
 /** The first version that can convert its data to the format of the previous minor version. */
 const DOWNGRADES_FROM = "3.6.0";
 
-function versionRefusals({ before, after, outputs }: Change): string[] {
+/** The recorded `version` of a stack that sets none. */
+const DEFAULT = "default";
+
+/**
+ * The hook runs before the program can read the stack's default images. So the component records the default minor version too, in
+ * this input, which keeps its first value. Stacks up to format 8 lack it, and all have the same default minor version.
+ */
+export const DEFAULT_VERSION_INPUT = "defaultVersion";
+
+const anyPatchOf = (version: string): string => version.replace(/\d+$/, "x");
+
+/** The versions that the previous update and this one ask for. */
+function versionsOf({ before, after }: Change): Record<"attempted" | "desired", string | undefined> {
+    const byDefault = before[DEFAULT_VERSION_INPUT] ?? anyPatchOf(FORMAT_8_IMAGES.version);
+    const named = (version: unknown) => (version === DEFAULT ? byDefault : version) as string | undefined;
+    return { attempted: named(before.version), desired: named(after.version) };
+}
+
+function versionRefusals(change: Change): string[] {
+    const { before, after, outputs } = change;
+    if (before.version === DEFAULT && after.version === DEFAULT) {
+        return [];
+    }
     // The version that all members run is missing if the last `pulumi up` failed.
     const running = outputs.version as string | undefined;
-    const attempted = before.version as string | undefined;
-    const desired = after.version as string | undefined;
+    const { attempted, desired } = versionsOf(change);
     const from = minorIndex(running ?? attempted);
     const to = minorIndex(desired);
     if (from === undefined || to === undefined || from === to) {
@@ -54,19 +76,17 @@ function minorIndex(version: unknown): number | undefined {
 }
 
 /** Whether the update is known to change the version. A default is recorded without its patch, so any patch may be it. */
-export function changesVersion({ before, after, outputs }: Change): boolean {
-    const from = String(outputs.version ?? before.version);
-    const to = String(after.version);
+export function changesVersion(change: Change): boolean {
+    const { attempted, desired } = versionsOf(change);
+    const from = String(change.outputs.version ?? attempted);
+    const to = String(desired);
     return from.endsWith(".x") || to.endsWith(".x") ? minorIndex(from) !== minorIndex(to) : from !== to;
 }
 
 export const VERSION_GUARD: Guard = {
     record: (options, args) => ({
-        // The stack's default patch is known only once the component is registered.
-        version:
-            (args.version ?? args.image) === undefined
-                ? DEFAULT_IMAGES.version.replace(/\d+$/, "x")
-                : input(options, "version"),
+        version: usesDefaultVersion(args) ? DEFAULT : input(options, "version"),
+        [DEFAULT_VERSION_INPUT]: anyPatchOf(DEFAULT_IMAGES.version),
         allowDowngrade: resolved(options, ["allowDowngrade"], ({ allowDowngrade }) => allowDowngrade || undefined),
     }),
     refusals: versionRefusals,
