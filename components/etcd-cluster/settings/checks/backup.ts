@@ -32,7 +32,7 @@ export const BACKUP_CHECKS: FeatureCheck[] = [
             backup?.beforeChange === "require" && {
                 key: "backup.beforeChange",
                 value: backup.beforeChange,
-                fix: "With allowDowngrade, the older etcd cannot verify a backup of the newer one. Run a backup first, then set this to try or off. See docs/backups.md, 'Run a backup now'.",
+                fix: "With allowDowngrade, the older etcd cannot verify a backup of the newer one. Run a backup first, then set this to try or off. See docs/operations.md, 'Downgrade etcd'.",
             },
     ),
     warning(
