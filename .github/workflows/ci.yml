@@ -80,7 +80,7 @@ jobs:
       fail-fast: false
       matrix:
         # The oldest and newest versions in docs/production.md.
-        kubernetes: [1.33.7, 1.37.0]
+        kubernetes: [1.34.3, 1.38.0]
     env:
       KIND_IMAGE: kindest/node:v${{ matrix.kubernetes }}
     steps:

@@ -127,9 +127,9 @@ export class Stack {
     }
 
     async unprotect(): Promise<void> {
-        // Older versions of Pulumi take only one URN.
-        for (const { urn } of (await this.readState()).own().filter(({ protect }) => protect)) {
-            await this.read(["state", "unprotect", "--yes", urn]);
+        const urns = (await this.readState()).own().flatMap(({ urn, protect }) => (protect ? [urn] : []));
+        if (urns.length > 0) {
+            await this.read(["state", "unprotect", "--yes", ...urns]);
         }
     }
 

@@ -71,16 +71,14 @@ describe("the packages", () => {
             );
         });
 
-        it("takes Pulumi's SDKs from the user's project, in ranges that include the tested versions", () => {
+        it("takes Pulumi's SDKs from the user's project, in ranges that begin at the tested versions", () => {
             const sdks = Object.entries(tested).filter(([name]) => name.startsWith("@pulumi/"));
             assert.deepEqual(
                 Object.keys(root.peerDependencies!),
                 sdks.map(([name]) => name),
             );
             for (const [name, pin] of sdks) {
-                const range = root.peerDependencies![name]!;
-                assert.ok(range.startsWith(`^${pin.split(".")[0]}.`), name);
-                assert.ok(range.localeCompare(`^${pin}`, "en", { numeric: true }) <= 0, name);
+                assert.equal(root.peerDependencies![name], `^${pin}`, name);
             }
         });
 

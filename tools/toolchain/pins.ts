@@ -14,10 +14,11 @@ function required(directory: string, module: string): string {
     return version;
 }
 
+/** Also the oldest CLI that docs/production.md and components/PulumiPlugin.yaml allow. */
 export const PULUMI = "3.280.0";
 export const PULUMI_YAML = "1.41.1";
 /** For kind. It must be within one minor version of kind's default Kubernetes. */
-export const KUBECTL = "1.36.8";
+export const KUBECTL = "1.37.4";
 /** A version that releases.ts has binaries of. `TEST_KUBERNETES` selects another one to test on. */
 export const KUBERNETES = process.env.TEST_KUBERNETES ?? "1.34.3";
 export const ETCD = "3.7.5";
@@ -46,7 +47,7 @@ export const RCLONE = required("rclone", "github.com/rclone/rclone");
 export const VERSITYGW = "1.8.0";
 /** etcd's load generator, from the newest release that publishes it. */
 export const BENCHMARK = "3.6.14";
-export const KIND = "0.33.0";
+export const KIND = "0.34.0";
 export const SHELLCHECK = "0.11.0";
 export const PROMTOOL = "2.53.3";
 export const ACTIONLINT = "1.7.12";
@@ -58,6 +59,3 @@ export const KUBE_NETWORK_POLICIES = required("addons", "sigs.k8s.io/kube-networ
 export const CERT_MANAGER = "1.21.2";
 /** Tests use only the Prometheus operator's CRDs, and simulate the operator. */
 export const PROMETHEUS_OPERATOR = "0.85.0";
-
-/** The oldest Pulumi CLI that is accepted from PATH: the first with the `Stash` resource. */
-export const MIN_PULUMI = "3.208.0";

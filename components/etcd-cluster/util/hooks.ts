@@ -1,8 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { AsyncResource } from "async_hooks";
 
-import { supportsErrorHooks } from "./sdk-internals";
-
 /**
  * Hook names are global to a program, but two clusters can share a name if their parents have different types. Repeated
  * names therefore get a numeric suffix.
@@ -22,8 +20,8 @@ export function hookName(name: string): string {
 export const resourceHook = (name: string, run: pulumi.ResourceHookFunction, onDryRun = true): pulumi.ResourceHook =>
     new pulumi.ResourceHook(hookName(name), AsyncResource.bind(run), { onDryRun });
 
-/** The value of `onError` for a hook that only reports, and never asks for a retry. It is empty with an older Pulumi CLI. */
+/** The value of `onError` for a hook that only reports, and never asks for a retry. The SDK's mocks cannot register one. */
 export function errorHooks(name: string, report: (args: pulumi.ErrorHookArgs) => Promise<void>): pulumi.ErrorHook[] {
     const run: pulumi.ErrorHookFunction = (args) => report(args).then(() => false);
-    return supportsErrorHooks() ? [new pulumi.ErrorHook(hookName(name), AsyncResource.bind(run))] : [];
+    return pulumi.runtime.getEngine() ? [new pulumi.ErrorHook(hookName(name), AsyncResource.bind(run))] : [];
 }

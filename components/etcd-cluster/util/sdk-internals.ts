@@ -40,11 +40,6 @@ export function dependencyOn(resource: pulumi.Resource | Promise<pulumi.Resource
 export const rawInput = (resource: pulumi.Resource, key: string): Promise<unknown> | undefined =>
     (resource as unknown as Record<string, Internals | undefined>)[key]?.promise(true);
 
-/** Creating an error hook fails the program if the CLI has none. The SDK's mocks claim to have them, but lack the call. */
-export const supportsErrorHooks = (): boolean =>
-    pulumi.runtime.getEngine() !== undefined &&
-    (state as unknown as { getStore(): { supportsErrorHooks: boolean } }).getStore().supportsErrorHooks;
-
 /** Identifies one run of the engine, also in the provider for other languages, which resets the SDK for each component. */
 export const monitorAddress = (): string | undefined =>
     (state as unknown as { getStore(): { settings: { options: { monitorAddr?: string } } } }).getStore().settings

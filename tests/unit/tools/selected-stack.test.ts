@@ -14,7 +14,7 @@ import { collect } from "../../../tools/support/run";
 import { useMachine } from "../../support/unit/machine";
 
 const PULUMI = `case $* in
-    version) echo v3.259.0; exit ;;
+    version) echo v3.999.0; exit ;;
     'stack select'*) exit ;;
     'stack --show-name'*) file=name ;;
     'stack export'*) file=state ;;

@@ -104,7 +104,7 @@ async function offline(...directories: string[]): Promise<{ env: NodeJS.ProcessE
     const { write } = process.stderr;
     const program = path.join(directory, "pulumi");
     const script = `#!/bin/sh
-        if [ "$1" = version ]; then echo v3.259.0; exit; fi
+        if [ "$1" = version ]; then echo v3.999.0; exit; fi
         echo "no such host" >&2; exit 1`;
     fs.writeFileSync(program, script, { mode: 0o755 });
     let output = "";
@@ -153,7 +153,7 @@ describe("stand-ins", () => {
 describe("a program on PATH", () => {
     it("is used only if its version is suitable", () => {
         const accepts = (name: string, printed: string) => RECIPES[name]!.accepts!(printed);
-        assert.ok(accepts("pulumi", "v3.259.0"));
+        assert.ok(accepts("pulumi", "v3.999.0"));
         assert.ok(accepts("pulumi", "v4.0.0"));
         assert.ok(!accepts("pulumi", "v3.99.0"));
         assert.ok(accepts("kubernetes", "Kubernetes v1.34.3"));

@@ -25,7 +25,7 @@ describe("with an exported KUBECONFIG", () => {
         process.env.KUBECONFIG = machine.write("kubeconfig", kubeconfigOf("production"));
         machine.stub(
             "pulumi",
-            "case $1 in version) echo v3.259.0 ;; stack) echo '{\"deployment\":{}}' ;; plugin) exit 1 ;; esac",
+            "case $1 in version) echo v3.999.0 ;; stack) echo '{\"deployment\":{}}' ;; plugin) exit 1 ;; esac",
         );
         machine.stub("pulumi-language-nodejs", "");
     });

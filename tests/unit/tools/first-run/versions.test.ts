@@ -6,7 +6,7 @@ import { openSession } from "../../../../tools/cli/session";
 import { withTools } from "../../../../tools/test-runner/environment";
 import { resolveTools } from "../../../../tools/toolchain";
 import { find } from "../../../../tools/toolchain/packages";
-import { KIND, KUBECTL, MIN_PULUMI, PULUMI } from "../../../../tools/toolchain/pins";
+import { KIND, KUBECTL, PULUMI } from "../../../../tools/toolchain/pins";
 import { RELEASES } from "../../../../tools/toolchain/releases";
 import { useMachine } from "../../../support/unit/machine";
 
@@ -20,7 +20,7 @@ describe("another version of a program on PATH", () => {
     for (const [program, printed, found, needed] of [
         ["kind", "kind v0.20.0 go1.20.4 linux/amd64", "is version 0.20.0", KIND],
         ["kubectl", "Client Version: v1.30.2-eks-1552ad0\nKustomize Version: v5.0.4", "is version 1.30.2", KUBECTL],
-        ["pulumi", "v3.100.0", "is version 3.100.0", `${MIN_PULUMI} or later`],
+        ["pulumi", "v3.100.0", "is version 3.100.0", `${PULUMI} or later`],
         ["kind", "No version is set for command kind", "reports no version", KIND],
     ] as const) {
         it(`is named with the needed one if ${program} ${found}`, async () => {
