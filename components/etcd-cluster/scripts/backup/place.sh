@@ -342,6 +342,7 @@ volume_is_expanded() {
 place() {
     local try why
     # The API server translates WebSockets to SPDY, which doubles the time. A proxy may pass only WebSockets, so a retry uses them.
+    # kubectl 1.38 ignores the variable, and always begins with WebSockets.
     export KUBECTL_REMOTE_COMMAND_WEBSOCKETS=false
     for try in 1 2 3; do
         # Every attempt waits for the pod, because a crashing member's container is restarted a few times.
