@@ -14,7 +14,7 @@ import { EtcdTlsKeyAlgorithm } from "../../settings/types/tls";
 import { omitUndefined } from "../../util/omit-undefined";
 import { withClientMetadata } from "../shared/client-metadata";
 import { annotationsOf, FORCED, metadata, unforcedMetadata, type Metadata } from "../shared/metadata";
-import { certificateNames } from "./subject-alternative-names";
+import { certificateNames, commonName } from "./subject-alternative-names";
 
 /** The Kubernetes SDK has no types for these custom resources. */
 export interface CertManagerObject {
@@ -114,8 +114,7 @@ function certificate(options: Options, secretName: string, request: Request, cli
 export function memberCertificate(options: Options): CertManagerObject {
     const { dns, addresses } = certificateNames(options);
     const manifest = certificate(options, tlsName(options.name, options.tlsCaGenerations), {
-        // etcd treats the common name as a user name. No user has this one.
-        commonName: options.name,
+        commonName: commonName(options),
         dnsNames: dns,
         ipAddresses: addresses,
         usages: resolved(options, ["tlsKeyAlgorithm"], ({ tlsKeyAlgorithm }) => [

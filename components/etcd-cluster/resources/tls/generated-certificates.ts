@@ -14,7 +14,7 @@ import { millisecondsIn } from "../../settings/values/durations";
 import type { Context } from "../shared/context";
 import { remember } from "../shared/remember";
 import { secret } from "../shared/secret";
-import { certificateNames } from "./subject-alternative-names";
+import { certificateNames, commonName } from "./subject-alternative-names";
 
 export interface Certificates {
     /** The PEM bundle of all trusted CAs, in the order of `tlsCaGenerations`. */
@@ -115,8 +115,7 @@ export function registerGeneratedCertificates(context: Context): Certificates | 
         registerCa(name, options, generation, hours, opts),
     );
     const names = certificateNames(options);
-    // etcd treats the common name as a user name. No user has this one.
-    const request = { subject: { commonName: options.name }, dnsNames: names.dns, ipAddresses: names.addresses };
+    const request = { subject: { commonName: commonName(options) }, dnsNames: names.dns, ipAddresses: names.addresses };
     const bundle = pulumi.all([signer!, ...others].map(({ certPem }) => certPem)).apply((pems) => pems.join(""));
     const firstCa = new pulumi.Stash(
         `${caName(name, options.tlsCaGenerations[0]!)}-first-expiry`,

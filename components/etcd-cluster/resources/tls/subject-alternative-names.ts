@@ -35,6 +35,9 @@ export function certificateNames(options: Options): CertificateNames {
     };
 }
 
+/** etcd takes a common name for a user, and its JSON gateway connects with this certificate. So no user may have that name. */
+export const commonName = ({ name }: Options): string => (name === "root" ? "root members" : name);
+
 const HOST_KEYS = ["externalHost", "memberServices", "tlsExtraNames"] as const;
 
 /** The hosts that the user named, without the brackets around an IPv6 address. */
