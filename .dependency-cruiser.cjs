@@ -29,7 +29,7 @@ module.exports = {
             ["index", "for-cli", "for-stacks"],
             ["cluster"],
             ["update"],
-            ["resources"],
+            ["resources", "new-pod"],
             ["settings"],
             ["contract"],
             ["names", "util"],
@@ -79,7 +79,7 @@ module.exports = {
         forbid("stacks-use-an-entry-point", { path: "^stacks/" }, { path: `^${COMPONENT}(?!for-(stacks|cli)\\.ts)` }),
         forbid(
             "settings-load-no-sdk",
-            { path: `^${COMPONENT}(settings/|names\\.ts|for-cli\\.ts|util/unresolved\\.ts)` },
+            { path: `^${COMPONENT}(settings/|new-pod/|names\\.ts|for-cli\\.ts|util/unresolved\\.ts)` },
             {
                 path: `node_modules/|^(https?|http2|child_process)$|^${COMPONENT}(update|resources|util/(awaiting|hooks|sdk-internals))`,
                 // These are small and have no dependencies, so the command still starts quickly.

@@ -30,7 +30,7 @@ rules:
   - apiGroups: [""]
     resources: [pods, events, endpoints]
     verbs: [get, list, watch]
-  # The preflight checks read the quotas, and create a pod in a dry run.
+  # The preflight checks and the command read the quotas, and create a pod in a dry run.
   - apiGroups: [""]
     resources: [resourcequotas]
     verbs: [list]

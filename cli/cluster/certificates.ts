@@ -5,12 +5,10 @@ import {
     EXPIRIES,
     INHERITED_LIFETIME,
     PREVIOUS_CA,
-    PUBLISHED_SETTINGS,
     renewalGraceMs,
-    type PublishedSettings,
 } from "../../components/etcd-cluster/for-cli";
 import { printable } from "../terminal/output";
-import { findObject, type View } from "./view";
+import { findObject, publishedSettings, type View } from "./view";
 
 export interface Expiry {
     /** The certificate's name in messages, such as "the CA". */
@@ -76,8 +74,7 @@ function timeLeftWhenDue(view: View, { certificate, begins, ends }: Expiry): num
 
 /** Whether the members present a certificate from cert-manager, according to the last rollout. */
 export function usesCertManager(view: View): boolean {
-    const text = findObject(view, "Job", view.cluster.names.rollout)?.metadata?.annotations?.[PUBLISHED_SETTINGS];
-    const { tls, tlsMigration } = attempt(() => JSON.parse(text ?? "{}") as Partial<PublishedSettings>) ?? {};
+    const { tls, tlsMigration } = publishedSettings(view);
     return (tlsMigration?.stage === "prepare" ? tlsMigration.from : tls) === "cert-manager";
 }
 

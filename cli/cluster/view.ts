@@ -3,6 +3,7 @@ import type * as k8s from "@kubernetes/client-node";
 
 import type { ArchiveStatus } from "../../archiver/contract";
 import {
+    attempt,
     defragmentationLabelsOf,
     CONTAINER,
     ordinalsOf,
@@ -10,8 +11,11 @@ import {
     describeSidecar,
     parseReport,
     remainingSidecar,
+    PUBLISHED_SETTINGS,
     type ClusterState,
+    type Obstacle,
     type PodReport,
+    type PublishedSettings,
 } from "../../components/etcd-cluster/for-cli";
 import { NoCluster, UsageError } from "../terminal/errors";
 import { printable } from "../terminal/output";
@@ -63,6 +67,8 @@ export interface View {
     archive?: ArchiveState;
     /** The namespace's NetworkPolicies and PodDisruptionBudgets. Only `doctor` fetches them, if it may. */
     protection?: k8s.KubernetesObject[];
+    /** What would keep a stopped member from returning; see obstacles.ts. */
+    obstacles?: Obstacle[];
 }
 
 export class ExecForbidden extends Error {}
@@ -335,6 +341,12 @@ export function workEndCondition(job: k8s.V1Job, pods: k8s.V1Pod[] = []): k8s.V1
     }
     const hasFailed = pod.status!.containerStatuses!.some(({ state }) => state?.terminated?.exitCode);
     return { type: hasFailed ? "Failed" : "Complete", status: "True", message: describeSidecar(job, sidecar) };
+}
+
+/** The settings of the last rollout. */
+export function publishedSettings(view: Objects): Partial<PublishedSettings> {
+    const text = findObject(view, "Job", view.cluster.names.rollout)?.metadata?.annotations?.[PUBLISHED_SETTINGS];
+    return attempt(() => JSON.parse(text ?? "{}") as Partial<PublishedSettings>) ?? {};
 }
 
 export function rolloutState(view: View): "running" | "failed" | undefined {

@@ -22,6 +22,7 @@ import { dueCertificate, expiredElsewhere, expiredOnMembers } from "./certificat
 import { alarms, quotaLow } from "./database";
 import { SAFE, type Finding, type Found } from "./finding";
 import { explainMember } from "./members";
+import { obstacleFinding } from "./obstacles";
 import { oldMemberDown, withOldVoters } from "./old-members";
 import { explainOtherVersion } from "./other-version";
 import { quorumOnOneNode } from "./placement";
@@ -64,7 +65,7 @@ export function faults(view: View, warnings: CoreV1Event[], now: Date): Finding[
     const all: Found[] = [
         ...missingObjects(view),
         ...view.members.map((member) => volumeAtRisk(view, member)),
-        expiredOnMembers(view, now),
+        expiredOnMembers(view, now) ?? obstacleFinding(view, "certificate"),
         login?.id === "wrong-root-password" && login,
         ...alarms(view),
         byQuorum(view, { serving: pending(view), down: abandoned(view), unknown: unseen(view) }),
@@ -89,6 +90,9 @@ export function risks(view: View, warnings: CoreV1Event[], now: Date): Finding[]
         return [...missingObjects(view), ...jobs(view, warnings)].filter(isFinding);
     }
     const all: Found[] = [
+        obstacleFinding(view, "admission"),
+        obstacleFinding(view, "missing"),
+        obstacleFinding(view, "common-name"),
         expiredElsewhere(view, now),
         unsavedSafetyCopy(view),
         staleLogins(view),

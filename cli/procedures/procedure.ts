@@ -31,6 +31,8 @@ export interface Procedure {
     goal?(settings: Settings): string;
     /** What the user must know before the first step. */
     warning?: string;
+    /** Set if etcd restarts only inside its pods. */
+    keepsPods?: boolean;
     next(settings: Settings, cluster: Cluster): Step | undefined;
     /** The keys that `writeSecrets` may change. */
     secretKeys?: string[];

@@ -2,6 +2,8 @@
 import { createHash } from "crypto";
 
 import type { Cluster } from "../cluster/cluster";
+import { fetchObstacles, IN_NEW_POD, IN_SAME_POD, refuseIfCannotReturn } from "../cluster/obstacles";
+import { readViewOfObjects } from "../cluster/view";
 import { refuseArguments, refuseOtherChanges, refuseOtherDeletions, refuseOtherSize } from "../stack/refusals";
 import type { Stack } from "../stack/stack";
 import { afterFirstChange, EXIT, Refusal } from "../terminal/errors";
@@ -48,7 +50,19 @@ export async function runProcedure(run: Run, options: SafetyOptions): Promise<nu
     }
     const paths = steps.flatMap(({ settings }) => diffSettings(start, settings).map(([path]) => path));
     refuseArguments(stack, [...paths, ...(procedure.secretKeys ?? [])], cluster.command(procedure.command));
+    // An unfinished update may itself be the repair.
+    if (!progress || progress.isApplied) {
+        await refuseIfMembersCannotReturn(run, start);
+    }
     return carryOut(cluster, options, buildPlan(procedure, steps), () => takeAll(run, start, steps, progress));
+}
+
+/** Refuses before the config changes, and in a dry run. Each update checks its own pods again. */
+async function refuseIfMembersCannotReturn({ cluster, procedure }: Run, { tlsMigration }: Settings): Promise<void> {
+    const view = await fetchObstacles(await readViewOfObjects(cluster));
+    const kinds = procedure.keepsPods ? IN_SAME_POD : IN_NEW_POD;
+    // The next step of a TLS migration may be the way back from a defective or missing Secret.
+    refuseIfCannotReturn(view, view.members, tlsMigration ? kinds.filter((kind) => kind === "admission") : kinds);
 }
 
 async function takeAll(run: Run, start: Settings, steps: Step[], progress?: Progress): Promise<Result> {

@@ -4,6 +4,7 @@ import type { Command } from "commander";
 import { describeArchive, readArchive } from "../../backups/archive-state";
 import type { Cluster } from "../../cluster/cluster";
 import { fetchHashes } from "../../cluster/hashes";
+import { fetchObstacles } from "../../cluster/obstacles";
 import { findReplacement } from "../../cluster/replacement";
 import { readViewOfAnyVersion } from "../../cluster/view";
 import { add } from "../../command-line";
@@ -50,7 +51,7 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
         readProtection(cluster),
     ]);
     const notes = [...clients.notes, ...(await readRejectedClients(view, clients.logins))];
-    const observed = { ...(await fetchHashes(view)), archive, protection };
+    const observed = { ...(await fetchObstacles(await fetchHashes(view))), archive, protection };
     clearTimeout(notice);
     const findings = advise(observed, warnings, new Date(), clients.findings).map((finding) => ({
         ...finding,

@@ -5,6 +5,7 @@ import type { Cluster } from "../../cluster/cluster";
 import { isHealthy } from "../../cluster/evidence";
 import { fetchHashes, wrongMembers } from "../../cluster/hashes";
 import { disrupt } from "../../cluster/lock";
+import { fetchObstacles } from "../../cluster/obstacles";
 import { isCompleted, findRequest, withdraw } from "../../cluster/recovery-request";
 import { hasAlarm, memberAt, readView, type View } from "../../cluster/view";
 import { awaitSuccessor, deleteVolume } from "../../cluster/wait";
@@ -28,7 +29,7 @@ export function addMember(program: Command): void {
 }
 
 async function replaceMember(cluster: Cluster, options: SafetyOptions, ordinal: number): Promise<number> {
-    const planFor = async (view: View) => planReplacement(await fetchHashes(view), ordinal);
+    const planFor = async (view: View) => planReplacement(await fetchObstacles(await fetchHashes(view)), ordinal);
     const plan = await planFor(await readView(cluster));
     return carryOut(cluster, options, plan, async () => {
         const before = await disrupt(cluster, `member replace ${ordinal}`, async (view) => {

@@ -2,6 +2,7 @@
 import { REFRESHING_UPDATE } from "../../../components/etcd-cluster/for-cli";
 import { byQuorum, cannotSee, quorumSurvives, quorumSurvivesForNow } from "../../cluster/evidence";
 import { wrongMembers } from "../../cluster/hashes";
+import { refuseIfCannotReturn } from "../../cluster/obstacles";
 import { requestedOrdinal } from "../../cluster/recovery-request";
 import { refusal, refuseIfBusy } from "../../cluster/refusals";
 import { findUnsavedRollback, hasSafetyCopy, saveSafetyCopyCommand } from "../../cluster/safety-copies";
@@ -25,6 +26,8 @@ export function planReplacement(view: View, ordinal: number): Plan {
     refuseIfBusy(view, member);
     if (hasAlarm(view, "CORRUPT")) {
         refuseGoodMember(view, name);
+    } else {
+        refuseIfCannotReturn(view, [member]);
     }
     const rollback = findUnsavedRollback(view);
     const losesSafetyCopy = member.report ? hasSafetyCopy(member) : rollback && requestedOrdinal(rollback) === ordinal;

@@ -3,6 +3,7 @@ import type { Command } from "commander";
 
 import type { Cluster } from "../../cluster/cluster";
 import { disrupt } from "../../cluster/lock";
+import { fetchObstacles } from "../../cluster/obstacles";
 import { createRequest, newNonce } from "../../cluster/recovery-request";
 import { readView, memberReason, type Member } from "../../cluster/view";
 import { add, memberOption } from "../../command-line";
@@ -31,7 +32,7 @@ async function recover(cluster: Cluster, options: RecoveryOptions): Promise<numb
     if (earlier) {
         return resume(view, earlier, options);
     }
-    const plan = planRecovery(view, options);
+    const plan = planRecovery(await fetchObstacles(view), options);
     log(table([["NAME", "RAFT-INDEX", "REVISION", "STATE"], ...view.members.map(memberRow)]));
     return carryOut(cluster, options, plan, async () => {
         const request = { request: `${plan.target.ordinal} ${newNonce()}`, purpose: RECOVER };

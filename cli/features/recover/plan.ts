@@ -17,7 +17,7 @@ import { Refusal, UsageError } from "../../terminal/errors";
 import type { Plan } from "../../terminal/plan";
 
 /** These findings look like a lost quorum, but their remedies lose nothing. */
-const HARMLESS = ["certificate-refused", "scaled-down-too-far", "scaled-to-zero"];
+const HARMLESS = ["certificate-refused", "certificate-unusable", "scaled-down-too-far", "scaled-to-zero"];
 /** With these findings, a member's data is intact, but its etcd cannot report how new the data is. */
 const REPAIRABLE = ["out-of-memory", "volume-full", "bad-flag", "wrong-version"];
 

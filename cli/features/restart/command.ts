@@ -2,6 +2,7 @@
 import type { Command } from "commander";
 
 import type { Cluster } from "../../cluster/cluster";
+import { fetchObstacles } from "../../cluster/obstacles";
 import { readView } from "../../cluster/view";
 import { add, confirmed, ordinal } from "../../command-line";
 import { carryOut, type SafetyOptions } from "../../terminal/plan";
@@ -21,7 +22,7 @@ export function addRestart(program: Command): void {
 }
 
 async function restart(cluster: Cluster, options: SafetyOptions, ordinal?: number): Promise<number> {
-    const view = await readView(cluster);
+    const view = await fetchObstacles(await readView(cluster));
     const plan = planRestart(view, ordinal);
     return carryOut(cluster, options, plan, async () => {
         await restartInTurn(view, plan, ordinal === undefined);

@@ -1,6 +1,7 @@
 /** The plan of `restart`. */
 import { CONTAINER } from "../../../components/etcd-cluster/for-cli";
 import { byState, isHealthy, mayBeServing, quorumSurvives } from "../../cluster/evidence";
+import { refuseIfCannotReturn } from "../../cluster/obstacles";
 import { refusal, refuseIfBusy } from "../../cluster/refusals";
 import {
     etcdTemplate,
@@ -68,6 +69,7 @@ function restartInterrupts(view: View, member: Member): boolean {
         );
     }
     refuseIfBusy(view, member);
+    refuseIfCannotReturn(view, [member]);
     if (quorumSurvives(view, member)) {
         return false;
     }

@@ -3,6 +3,7 @@ import { poll } from "../../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../../cluster/cluster";
 import { isHealthy, mayBeServing } from "../../cluster/evidence";
 import { disrupt } from "../../cluster/lock";
+import { fetchObstacles } from "../../cluster/obstacles";
 import { memberNamed, type Member, type View } from "../../cluster/view";
 import { awaitSuccessor, LIMIT_MINUTES } from "../../cluster/wait";
 import { afterFirstChange } from "../../terminal/errors";
@@ -23,7 +24,7 @@ export async function restartInTurn(view: View, plan: Plan, needsAll: boolean): 
 /** Returns once the confirmed pod is being stopped or gone, even if another process has deleted it. */
 async function stop(cluster: Cluster, plan: Plan, step: Step, needsAll: boolean): Promise<void> {
     const report = logOnce();
-    const decide = (view: View) => {
+    const decide = async (view: View) => {
         const member = memberNamed(view, step.member!);
         if (member.pod?.metadata?.uid !== step.pod) {
             return async () => true;
@@ -31,7 +32,7 @@ async function stop(cluster: Cluster, plan: Plan, step: Step, needsAll: boolean)
         if (needsAll && !view.members.every(isHealthy)) {
             return "every member must be healthy";
         }
-        refuseIfChanged({ ...plan, steps: [step] }, planRestart(view, member.ordinal));
+        refuseIfChanged({ ...plan, steps: [step] }, planRestart(await fetchObstacles(view), member.ordinal));
         return () => stopNow(view, member, report);
     };
     const timing = { everyMs: 5000, limitMs: LIMIT_MINUTES * 60_000 };

@@ -1,5 +1,6 @@
 /** The plan of `restore`. The Job has checked the source; this checks the cluster. */
 import type { PreparedRestore } from "../../../components/etcd-cluster/for-cli";
+import { IN_SAME_POD, refuseIfCannotReturn } from "../../cluster/obstacles";
 import { describeRequest, findPendingRequest, findRequest, findRestoreJob } from "../../cluster/recovery-request";
 import { isSafetyCopyUnsaved } from "../../cluster/safety-copies";
 import {
@@ -38,6 +39,7 @@ export function checkRestore(view: View, source: Pick<Source, "given" | "isFile"
     refuseMissingObjects(view);
     refuseIfRestoring(view);
     refuseWithoutTemplates(view);
+    refuseIfCannotReturn(view, view.members, IN_SAME_POD);
     if (!source.isFile && !findObject(view, "Job", cluster.names.replayTemplate)) {
         throw new Refusal(
             "this cluster has neither backup nor recoverStore set, so it can restore only a snapshot file. See docs/disaster-recovery.md, 'Restore a snapshot file'.",

@@ -5,6 +5,7 @@ import type { PreparedRestore } from "../../../components/etcd-cluster/for-cli";
 import { findBackupResults } from "../../backups/results";
 import type { Cluster } from "../../cluster/cluster";
 import { disrupt } from "../../cluster/lock";
+import { fetchObstacles } from "../../cluster/obstacles";
 import { createRequest, findRequest, findRestoreJob, newNonce, type Request } from "../../cluster/recovery-request";
 import { memberAt, quotaBytes, readView, type Member, type View } from "../../cluster/view";
 import { awaitSuccessor, deleteVolume } from "../../cluster/wait";
@@ -44,7 +45,7 @@ export function restore(cluster: Cluster, options: RestoreOptions, argument?: st
 }
 
 async function restoreAll(cluster: Cluster, options: RestoreOptions, given?: string): Promise<number> {
-    const view = await readView(cluster);
+    const view = await fetchObstacles(await readView(cluster));
     const source = await openSource(cluster, given, 2 * (quotaBytes(view) ?? Infinity));
     const earlier = resumable(view, source.purpose, options);
     if (earlier) {
@@ -125,8 +126,8 @@ async function confirmAndApply(
     };
     const apply = async () => {
         const remaining = plan.target.report ? plan : await renewVolume(cluster, plan, planFor);
-        await disrupt(cluster, "restore", (current) => {
-            refuseIfChanged(remaining, planFor(current));
+        await disrupt(cluster, "restore", async (current) => {
+            refuseIfChanged(remaining, planFor(await fetchObstacles(current)));
             return () => createRequest(current, request);
         }).catch(afterFirstChange(remaining !== plan));
         log("- requested. Ctrl-C does not stop the restore.");

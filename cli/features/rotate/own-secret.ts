@@ -4,6 +4,7 @@ import type { V1Secret } from "@kubernetes/client-node";
 import { PASSWORD_KEY } from "../../../components/etcd-cluster/for-cli";
 import type { Cluster } from "../../cluster/cluster";
 import { isHealthy } from "../../cluster/evidence";
+import { fetchObstacles } from "../../cluster/obstacles";
 import { memberVariable, readView, type View } from "../../cluster/view";
 import { awaitView } from "../../cluster/wait";
 import { afterFirstChange, Refusal } from "../../terminal/errors";
@@ -24,7 +25,7 @@ export async function rotateOwnSecret(view: View, name: string, options: SafetyO
     const text = (await readRotatableSecret(view, name, key)).data!.previous
         ? `This finishes the rotation in the Secret ${name}, and removes the old password from it.`
         : `This puts a new, random root password into the Secret ${name}.`;
-    const { steps, risks, text: restarts } = planRestart(view);
+    const { steps, risks, text: restarts } = planRestart(await fetchObstacles(view));
     const plan: Plan = {
         text: [
             text,

@@ -18,6 +18,7 @@ export const PASSWORD_ROTATION: Procedure = {
     subject: "root-password",
     command: "rotate root-password",
     warning: OLD_PASSWORD_IS_LOST,
+    keepsPods: true,
     next: (settings) => ({
         effect: settings.isRotating
             ? "The old password is removed from the Secret."

@@ -44,6 +44,7 @@ export const CA_ROTATION: Procedure = {
 export const loginRotation = (client: string): Procedure => ({
     subject: `login ${client}`,
     command: `rotate login ${quoted(client)}`,
+    keepsPods: true,
     next(settings, cluster) {
         const { clients } = settings;
         if (!Object.hasOwn(clients, client)) {

@@ -2,9 +2,7 @@
  * What a member's pod reports about itself. scripts/member/for-cli/report.sh prints it as lines of `KEY VALUE`, where a key is the
  * name of a field. A value of several lines repeats its key, a true one is `yes`, and one that is false or unknown is left out.
  */
-import { X509Certificate } from "crypto";
-
-import { attempt } from "../util/attempt";
+import { parseCertificates } from "../util/certificates";
 import { parseSample, type Sample } from "./samples";
 import { CONTRACT_VERSION } from "./version";
 
@@ -120,9 +118,7 @@ function parseMetrics(text: string): Metrics | undefined {
 
 export function parseExpiries(pem: string): Expiries {
     // A damaged certificate must not hide the rest of the report.
-    const [own, ...others] = (pem.match(/-----BEGIN CERTIFICATE-----[^]*?-----END CERTIFICATE-----/g) ?? []).map(
-        (block) => attempt(() => new X509Certificate(block)),
-    );
+    const [own, ...others] = parseCertificates(pem);
     // A bundle may also hold an expired copy of the issuing CA.
     const issuers = others.filter((each) => each && own?.checkIssued(each)).map((each) => new Date(each!.validTo));
     return {

@@ -102,7 +102,10 @@ describe("a ResourceQuota without room for larger members", () => {
                 stack.kubectl("get", "statefulset", stack.name, "-o", "jsonpath={.metadata.generation}");
             const before = await generation();
             await stack.configureAll({ resources: { limits: { memory: "3Gi" } } });
-            assert.match((await stack.up()).text, /not changed: .*ResourceQuota team lacks 1024Mi of limits\.memory/);
+            assert.match(
+                (await stack.up()).text,
+                /no member was stopped: ResourceQuota team lacks 1024Mi of limits\.memory/,
+            );
             assert.equal(await generation(), before);
         }));
 });

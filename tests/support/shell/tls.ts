@@ -21,6 +21,8 @@ interface Names {
     ipAddresses: string[];
     /** The validity period. Defaults to one day. */
     hours?: number;
+    /** The extended key usages. Defaults to those of a member. */
+    usages?: string[];
 }
 
 export class TestCa {
@@ -37,6 +39,21 @@ export class TestCa {
             subject: { commonName },
             isCaCertificate: true,
             allowedUses,
+            ...TERM,
+        });
+        return new TestCa(ca.outputs["certPem"] as string, privateKeyPem);
+    }
+
+    /** A CA that this one has signed. */
+    async intermediate(): Promise<TestCa> {
+        const privateKeyPem = newKey();
+        const request = await makeRequest({ privateKeyPem, subject: { commonName: "an intermediate CA" } });
+        const ca = await makeLocallySigned({
+            certRequestPem: request.outputs["certRequestPem"]!,
+            caCertPem: this.pem,
+            caPrivateKeyPem: this.key,
+            isCaCertificate: true,
+            allowedUses: ["cert_signing"],
             ...TERM,
         });
         return new TestCa(ca.outputs["certPem"] as string, privateKeyPem);
@@ -59,6 +76,7 @@ export class TestCa {
         dnsNames,
         ipAddresses,
         hours = TERM.validityPeriodHours,
+        usages = ["server_auth", "client_auth"],
     }: Names): Promise<CertificateFiles> {
         const privateKeyPem = newKey();
         const request = await makeRequest({ privateKeyPem, subject: { commonName }, dnsNames, ipAddresses });
@@ -66,7 +84,7 @@ export class TestCa {
             certRequestPem: request.outputs["certRequestPem"]!,
             caCertPem: this.pem,
             caPrivateKeyPem: this.key,
-            allowedUses: ["digital_signature", "server_auth", "client_auth"],
+            allowedUses: ["digital_signature", ...usages],
             ...TERM,
             validityPeriodHours: hours,
         });

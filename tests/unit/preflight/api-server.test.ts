@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 
 import { apiServerOf, tryRequest } from "../../../components/etcd-cluster/update/api/api-server";
-import { hasNoPod, refusalOf } from "../../../components/etcd-cluster/update/preflight/refused-job";
+import { hasNoPod } from "../../../components/etcd-cluster/new-pod/admission";
+import { refusalOf } from "../../../components/etcd-cluster/update/preflight/refused-job";
 import { ADMISSION } from "../../support/admission-texts";
 
 describe("a Job whose pod is refused", () => {

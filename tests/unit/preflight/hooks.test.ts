@@ -9,11 +9,13 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
 import { namesOf } from "../../../components/etcd-cluster/names";
+import { resolve } from "../../../components/etcd-cluster/settings/options/resolve";
 import { apiServerOf } from "../../../components/etcd-cluster/update/api/api-server";
 import { refuseSecondOwner } from "../../../components/etcd-cluster/update/preflight/owner";
 import { watchJob } from "../../../components/etcd-cluster/update/preflight/refused-job";
 import { unknownOutput } from "../../../components/etcd-cluster/util/sdk-internals";
 import { SCOPES_REFUSAL } from "../../support/admission-texts";
+import { TestCa } from "../../support/shell/tls";
 import { waitFor } from "../../support/shell/wait";
 import { ApiServerStub, failure, type Answer } from "../../support/unit/api-server";
 import { mockEngine, settled, warningsDuring } from "../../support/unit/mocks";
@@ -175,7 +177,7 @@ describe("the preflight checks", () => {
         const refusesCritical =
             (message: string): Answer =>
             ({ body }) =>
-                (body as V1Pod).spec!.priorityClassName ? failure(403, "Forbidden", message) : EXISTS;
+                (body as V1Pod | undefined)?.spec?.priorityClassName ? failure(403, "Forbidden", message) : EXISTS;
 
         async function update(args: EtcdClusterArgs, setup?: Setup): Promise<void> {
             const { inputs: previous } = await register("StatefulSet", {}, setup);
@@ -187,11 +189,12 @@ describe("the preflight checks", () => {
         it("refuse a template whose pods Kubernetes would not create, using only dry runs", async () => {
             await assert.rejects(update(CRITICAL), ({ message }: Error) =>
                 message.startsWith(
-                    `refused, the members were not changed: Kubernetes would not create their new pods: ${SCOPES_REFUSAL}.`,
+                    `refused, no member was stopped: Kubernetes refuses the members' pod: ${SCOPES_REFUSAL}.`,
                 ),
             );
-            assert.deepEqual([...new Set(lines())], ["POST /api/v1/namespaces/default/pods?dryRun=All"]);
-            const { metadata, spec } = server.requests[0]!.body as V1Pod;
+            const writes = server.requests.filter(({ line }) => !line.startsWith("GET"));
+            assert.ok(writes.every(({ line }) => line === "POST /api/v1/namespaces/default/pods?dryRun=All"));
+            const { metadata, spec } = writes[0]!.body as V1Pod;
             assert.deepEqual([metadata!.name, metadata!.ownerReferences![0]!.name], [`${NAME}-0`, NAME]);
             const volumes = spec!.volumes!.map(({ name }) => name);
             spec!.containers[0]!.volumeMounts!.forEach(({ name }) => assert.ok(volumes.includes(name), name));
@@ -205,7 +208,7 @@ describe("the preflight checks", () => {
                 server.answer = ({ line }) => (line.includes("resourcequotas") ? { items } : EXISTS);
                 return update(larger);
             };
-            await assert.rejects(withQuota("6Gi"), /not changed: .*ResourceQuota team lacks 512Mi of limits\.memory/);
+            await assert.rejects(withQuota("6Gi"), /was stopped: ResourceQuota team lacks 512Mi of limits\.memory/);
             await withQuota("6656Mi");
             await withQuota("6Gi", { scopes: ["BestEffort"] });
         });
@@ -218,17 +221,71 @@ describe("the preflight checks", () => {
             await assert.rejects(run(previous, { ...inputs, spec: pulumi.secret(inputs.spec) }), /name \[secret\] was/);
         });
 
-        it("only warn in a preview, for a new StatefulSet, and if the current pods are refused too", async () => {
+        it("only warn in a preview, for a new StatefulSet, and if no member serves", async () => {
             const warnings = await warningsDuring(async () => {
                 const { inputs: previous } = await register("StatefulSet", {});
                 const { inputs } = await register("StatefulSet", CRITICAL);
                 await (await register("StatefulSet", CRITICAL, { preview: true })).run(previous, inputs);
                 await (await register("StatefulSet", CRITICAL)).run();
-                server.answer = () => failure(403, "Forbidden", SCOPES_REFUSAL);
+                server.answer = (request) =>
+                    request.line.includes("labelSelector") ? { items: [{}] } : refusesCritical(SCOPES_REFUSAL)(request);
                 await update(CRITICAL);
             });
             assert.equal(warnings.length, 3);
-            warnings.forEach((text) => assert.ok(text.includes(`dry run of the members' pod: ${SCOPES_REFUSAL}`)));
+            warnings.forEach((text) => assert.ok(text.includes(`refuses the members' pod: ${SCOPES_REFUSAL}`)));
+        });
+
+        it("refuse a restart although the current pods would be refused too", async () => {
+            server.answer = () => failure(403, "Forbidden", SCOPES_REFUSAL);
+            await assert.rejects(update({ restartTrigger: "now" }), /no member was stopped/);
+        });
+
+        describe("and its certificate", () => {
+            const OWN = { tls: "secret", tlsSecret: "own", tlsClientAuth: true } as const;
+
+            async function supply(other: object): Promise<object> {
+                const files = await (await TestCa.make()).issue(resolve(OWN), other);
+                const data = Object.fromEntries(Object.entries(files).map(([key, pem]) => [key, btoa(pem)]));
+                server.answer = ({ line }) => (line.includes("/secrets/") ? { data } : EXISTS);
+                return { data };
+            }
+
+            it("refuse the common name root, for a new stack too", async () => {
+                await supply({ commonName: "root" });
+                await assert.rejects((await register("StatefulSet", OWN)).run(), /has the common name root/);
+                await (await register("StatefulSet", { ...OWN, tlsClientAuth: false })).run();
+            });
+
+            it("warn in a preview of a defect, unless the update itself issues the certificate", async () => {
+                await supply({ usages: ["server_auth"] });
+                const preview = (args: EtcdClusterArgs) =>
+                    warningsDuring(async () => {
+                        const { inputs } = await register("StatefulSet", args);
+                        await (await register("StatefulSet", args, { preview: true })).run({}, inputs);
+                    });
+                assert.match((await preview(OWN)).join(), /lacks the usage clientAuth/);
+                assert.deepEqual(await preview({ tls: "cert-manager" }), []);
+            });
+
+            it("refuse a rollout only if it could stop a serving member", async () => {
+                const { inputs: set } = await register("StatefulSet", { ...OWN, ...CRITICAL });
+                const { hooks } = await register("Job", OWN);
+                const hook = (hooks.beforeCreate as pulumi.ResourceHook[]).find(({ name }) => /-restarts/.test(name))!;
+                const rollOut = async (usages: string[], revision: string, ready = "True") => {
+                    const secret = await supply({ usages });
+                    const metadata = { labels: { "controller-revision-hash": revision } };
+                    const items = [{ metadata, status: { conditions: [{ type: "Ready", status: ready }] } }];
+                    const live = { ...set, status: { updateRevision: "new" } };
+                    server.answer = (request) =>
+                        request.body ? refusesCritical(SCOPES_REFUSAL)(request) : { ...live, ...secret, items };
+                    const newInputs = { metadata: { name: `${NAME}-rollout`, namespace: "default" } };
+                    await hook.callback({ newInputs } as unknown as pulumi.ResourceHookArgs);
+                };
+                await assert.rejects(rollOut([], "old"), /no member was stopped: Kubernetes refuses/);
+                await rollOut([], "new");
+                await assert.rejects(rollOut(["server_auth"], "new"), /no member was stopped: .*clientAuth/);
+                await rollOut(["server_auth"], "old", "False");
+            });
         });
 
         it("pass if the refusal is temporary, concerns the user, or ends within 10 s", async () => {
@@ -298,7 +355,7 @@ describe("the preflight checks", () => {
             const { inputs: oldInputs } = await register("StatefulSet", {});
             const { inputs: newInputs, hooks } = await register("StatefulSet", { ...POD, ...CRITICAL });
             const warnings = await warningsDuring(() =>
-                assert.rejects(runAll(hooks.beforeUpdate, { oldInputs, newInputs }), /would not create their new pods/),
+                assert.rejects(runAll(hooks.beforeUpdate, { oldInputs, newInputs }), /refuses the members' pod/),
             );
             assert.match(warnings.join(), /^pod\.dnsConfig\.typo /);
         });

@@ -24,6 +24,8 @@ export interface PublishedSettings extends StorageTarget {
     etcdFlags?: Record<string, string>;
     /** The clients with `login: certificate`. This is no setting, and no procedure changes it. */
     certificateLogins?: string[];
+    /** Set only if they are off, so that the command skips its check of the members' new pods too. */
+    preflightChecks?: false;
     clients: Record<string, { generations: number[] }>;
 }
 
@@ -38,7 +40,7 @@ const TLS_KEYS = [
 ] as const;
 
 export const settingsAnnotation = (options: Options): Record<string, pulumi.Input<string>> => ({
-    [PUBLISHED_SETTINGS]: resolved(options, [...TARGET_KEYS, ...TLS_KEYS], (plain) => {
+    [PUBLISHED_SETTINGS]: resolved(options, [...TARGET_KEYS, ...TLS_KEYS, "preflightChecks"], (plain) => {
         const { storageSelector, tlsCaGenerations, tlsExtraNames, etcdFlags, layout } = plain;
         const certificateLogins = layout.clients.filter(({ login }) => login === "certificate").map(({ name }) => name);
         const settings: PublishedSettings = {
@@ -57,6 +59,7 @@ export const settingsAnnotation = (options: Options): Record<string, pulumi.Inpu
             tlsExtraNames: tlsExtraNames.length > 0 ? tlsExtraNames : undefined,
             etcdFlags: Object.keys(etcdFlags).some(requiresTls) ? etcdFlags : undefined,
             certificateLogins: certificateLogins.length > 0 ? certificateLogins : undefined,
+            preflightChecks: plain.preflightChecks ? undefined : false,
             clients: Object.fromEntries(layout.clients.map(({ name, generations }) => [name, { generations }])),
         };
         return JSON.stringify(settings);

@@ -258,8 +258,9 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
     pod?: pulumi.Input<Pod>;
     /**
      * Check that the namespace exists, that no other stack owns the cluster, and that Kubernetes admits the pods. The
-     * checks also find kept volumes, and use the provider's kubeconfig. Turn them off if one is wrong for your cluster.
-     * Changing it has no effect on the cluster.
+     * checks also find kept volumes and defective certificates, and use the provider's kubeconfig. Turn them off if one
+     * is wrong for your cluster. The command then skips its check of a member's new pod too. Changing it has no effect
+     * on the cluster.
      * @default true
      */
     preflightChecks?: pulumi.Input<boolean>;

@@ -104,11 +104,3 @@ export const rejectionOf = (request: Promise<unknown>): Promise<V1Status | undef
                 (typeof body === "string" ? JSON.parse(body) : body) as V1Status | undefined,
         ),
     );
-
-/** Errors that may clear by themselves: quota is released, a webhook returns, or a ServiceAccount is created. */
-const TRANSIENT =
-    /(exceeded|unknown for) quota|call(ing)? webhook|error looking up service account|not yet ready to handle|being (terminated|deleted)/;
-
-/** Must match the admission verdict in scripts/job/classify.sh. The tests run both on the same messages. */
-export const isFinalRefusal = (text: string): boolean =>
-    !TRANSIENT.test(text) && /is forbidden|denied (the )?request|is invalid|insufficient quota/.test(text);

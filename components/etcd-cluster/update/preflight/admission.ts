@@ -1,74 +1,105 @@
 /**
- * Tests a new pod template with a dry run before the StatefulSet gets it. Kubernetes checks admission only when it creates a pod.
- * With a refused template the members would keep running, but none that is evicted could return.
+ * Keeps an update from stopping a serving member whose new pod could not start. The StatefulSet is checked before it gets a new
+ * template, because a drain would use that too. The Jobs that stop members are checked again: they may not create pods, so they cannot ask.
  */
 import type { V1Pod, V1StatefulSet } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 
-import { PVC_TEMPLATE } from "../../names";
+import { findObstacles, type Obstacle, type Questions } from "../../new-pod/obstacles";
+import type { Context } from "../../resources/shared/context";
 import { poll } from "../../util/poll";
 import { redacted } from "../../util/redact";
-import { isFinalRefusal, rejectionOf, type ApiServer, type Connect } from "../api/api-server";
-import { quotaShortfall } from "./resource-quota";
+import { membersOf, rejectionOf, tryRequest, type ApiServer } from "../api/api-server";
 
-/** How long to wait for a PriorityClass or quota that the same program creates without a dependency. */
+/** How long to wait for a PriorityClass, quota or Secret that the same program creates without a dependency. */
 const WAIT_SECONDS = 10;
 
-/** These refusals concern the user who runs Pulumi, not the pod. */
-const NO_PERMISSION = /cannot create resource|cannot set an ownerRef/;
+type Find = () => Promise<Obstacle | undefined>;
 
-/**
- * Throws if Kubernetes admits the pods of `previous` but not those of `next`. In any other case a refusal is only a warning,
- * because a policy may treat the StatefulSet controller differently from this user. A preview only warns too, because it has not
- * created the program's other resources.
- */
-export async function checkAdmission(
-    connect: Connect,
+/** A preview only warns, because it has not applied the program's other resources. Without `previous`, no member is stopped. */
+export async function checkTemplate(
+    api: ApiServer,
+    context: Context,
     next: V1StatefulSet,
-    previous: V1StatefulSet | undefined,
-    secrets: string[] = [],
+    previous?: V1StatefulSet,
 ): Promise<void> {
-    const api = await connect();
-    if (api === undefined) {
+    const isPreview = pulumi.runtime.isDryRun();
+    // The update itself creates the mounted objects, and renews any certificate but the user's own.
+    const mayPass = ({ kind, secret }: Obstacle) =>
+        kind === "missing" || (secret !== undefined && context.options.tls !== "secret");
+    const isTentative = isPreview || previous === undefined;
+    const find: Find = async () =>
+        (await findObstacles(questionsTo(api, next), next, previous)).find((each) => !(isTentative && mayPass(each)));
+    const obstacle = await find();
+    if (obstacle === undefined) {
         return;
     }
-    const findRefusal = async (): Promise<string | undefined> =>
-        (await refusalOf(api, next)) ?? (previous && quotaShortfall(api, next, previous));
-    let refusal = await findRefusal();
-    if (refusal === undefined) {
+    const isHarmful = async () =>
+        obstacle.kind === "common-name" || (previous && (await readServing(api, next))?.length !== 0);
+    if (!isPreview && (await isHarmful())) {
+        return refuseUnlessCleared(find, context);
+    }
+    const warning = `${obstacle.cause}. Unless this program fixes that, pulumi up will probably fail. ${obstacle.remedy}`;
+    void pulumi.log.warn(redacted(warning, await context.secrets));
+}
+
+/** Checks the live StatefulSet before a rollout or a restore. Either may restart etcd in its pod, but only a rollout replaces pods. */
+export async function checkBeforeJob(
+    api: ApiServer,
+    context: Context,
+    place: { name: string; namespace: string },
+    isRollout: boolean,
+): Promise<void> {
+    const set = await tryRequest(api.apps.readNamespacedStatefulSet(place));
+    const serving = set?.spec && (await readServing(api, set));
+    if (!serving?.length) {
         return;
     }
-    if (pulumi.runtime.isDryRun() || previous === undefined || (await refusalOf(api, previous)) !== undefined) {
-        const warning = `Kubernetes refuses a dry run of the members' pod: ${refusal}. Unless this program fixes that, pulumi up will probably fail.`;
-        void pulumi.log.warn(redacted(warning, secrets));
-        return;
-    }
-    const isAdmitted = async (): Promise<boolean> => {
-        refusal = await findRefusal();
-        return refusal === undefined;
-    };
-    if (!(await poll({ limitMs: WAIT_SECONDS * 1000 }, isAdmitted))) {
-        const error = `refused, the members were not changed: Kubernetes would not create their new pods: ${refusal}. Fix the cause or revert the change, then run pulumi up again. See docs/troubleshooting.md, 'Kubernetes refuses a pod'.`;
-        throw new Error(redacted(error, secrets));
+    const isOutdated = ({ metadata }: V1Pod) =>
+        metadata?.labels?.["controller-revision-hash"] !== set!.status?.updateRevision;
+    const replacesPods =
+        isRollout && (serving.some(isOutdated) || context.options.confirmStorageMigration !== undefined);
+    const applies = ({ kind }: Obstacle) => kind === "certificate" || (replacesPods && kind !== "common-name");
+    await refuseUnlessCleared(
+        async () => (await findObstacles(questionsTo(api, set!), set!, set)).find(applies),
+        context,
+    );
+}
+
+async function refuseUnlessCleared(find: Find, { secrets }: Context): Promise<void> {
+    let obstacle: Obstacle | undefined;
+    await poll({ limitMs: WAIT_SECONDS * 1000 }, async () => {
+        obstacle = await find();
+        return obstacle === undefined;
+    });
+    if (obstacle) {
+        const error = `refused, no member was stopped: ${obstacle.cause}. ${obstacle.remedy}\nThen run pulumi up again. See ${obstacle.manual}.`;
+        throw new Error(redacted(error, await secrets));
     }
 }
 
-/** Why the first pod would be refused permanently. Admission comes before the check that the name is free. */
-async function refusalOf({ core }: ApiServer, set: V1StatefulSet): Promise<string | undefined> {
-    const request = core.createNamespacedPod({ namespace: set.metadata!.namespace!, body: podOf(set), dryRun: "All" });
-    const { message = "" } = (await rejectionOf(request)) ?? {};
-    return isFinalRefusal(message) && !NO_PERMISSION.test(message) ? message : undefined;
+/** The Ready pods. Undefined if they cannot be read. */
+async function readServing({ core }: ApiServer, { metadata }: V1StatefulSet): Promise<V1Pod[] | undefined> {
+    const pods = await tryRequest(membersOf(core, metadata!.namespace!, metadata!.name!));
+    return pods?.filter(({ status }) =>
+        status?.conditions?.some((each) => each.type === "Ready" && each.status === "True"),
+    );
 }
 
-/** The first pod as the controller would create it. Some policies refuse a pod without an owner. */
-function podOf({ metadata, spec }: V1StatefulSet): V1Pod {
-    const name = `${metadata!.name}-0`;
-    const { metadata: podMetadata, spec: podSpec } = spec!.template;
-    const uid = "00000000-0000-0000-0000-000000000000";
-    const owner = { apiVersion: "apps/v1", kind: "StatefulSet", name: metadata!.name!, uid, controller: true };
-    const data = { name: PVC_TEMPLATE, persistentVolumeClaim: { claimName: `${PVC_TEMPLATE}-${name}` } };
+function questionsTo({ core }: ApiServer, { metadata }: V1StatefulSet): Questions {
+    const namespace = metadata!.namespace!;
     return {
-        metadata: { ...podMetadata, name, ownerReferences: [owner] },
-        spec: { ...podSpec!, volumes: [data, ...(podSpec!.volumes ?? [])] },
+        dryRun: async (body) =>
+            (await rejectionOf(core.createNamespacedPod({ namespace, body, dryRun: "All" })))?.message ?? "",
+        listQuotas: async () => (await core.listNamespacedResourceQuota({ namespace })).items,
+        async read(kind, name) {
+            const request =
+                kind === "Secret"
+                    ? core.readNamespacedSecret({ namespace, name })
+                    : core.readNamespacedConfigMap({ namespace, name });
+            return (await rejectionOf(request))?.reason === "NotFound" ? undefined : request;
+        },
+        // The program cannot ask etcd, and the users of `clients` have random names.
+        listEtcdUsers: async () => [],
     };
 }

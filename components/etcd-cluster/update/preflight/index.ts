@@ -18,7 +18,7 @@ import { connectFor, connectTo } from "../api/connect";
 import { providerValuesOf } from "../api/provider-settings";
 import { withHooks, type Extension, type Hooks } from "../engine/extension";
 import { hasTemplateOf, ownManifest } from "../engine/own-objects";
-import { checkAdmission } from "./admission";
+import { checkBeforeJob, checkTemplate } from "./admission";
 import { warnOfDrift } from "./drift";
 import { explainFailure } from "./failed-job";
 import { findKeptVolumes, KEPT_KEYS } from "./kept-volumes";
@@ -119,8 +119,17 @@ export function preflight(name: string, context: () => Context): Extension {
     });
     const admission = onOwn<V1StatefulSet>("admission", true, async (next, { oldInputs }) => {
         const previous = await known<V1StatefulSet>(oldInputs);
-        if (!isDeepStrictEqual(next.spec?.template, previous?.spec?.template)) {
-            await checkAdmission(connect, next, previous?.spec && previous, await context().secrets);
+        const api = isDeepStrictEqual(next.spec?.template, previous?.spec?.template) ? undefined : await connect();
+        if (api) {
+            await checkTemplate(api, context(), next, previous?.spec && previous);
+        }
+    });
+    const restarts = onOwn<V1Job>("restarts", false, async ({ metadata }) => {
+        const { rollout, restore, statefulSet } = names();
+        const api = [rollout, restore].includes(metadata!.name!) ? await connect() : undefined;
+        if (api) {
+            const set = { name: statefulSet, namespace: metadata!.namespace! };
+            await checkBeforeJob(api, context(), set, metadata!.name === rollout);
         }
     });
     const replacement = onOwn<V1StatefulSet>("replacement", true, async (next) => {
@@ -187,7 +196,7 @@ export function preflight(name: string, context: () => Context): Extension {
             afterUpdate: [afterwards],
         },
         "kubernetes:batch/v1:Job": {
-            beforeCreate: [spelling, job],
+            beforeCreate: [spelling, restarts, job],
             beforeUpdate: [deletedJob],
             afterCreate: [afterwards],
             onError,

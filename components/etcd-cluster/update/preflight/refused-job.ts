@@ -7,9 +7,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { setTimeout as sleep } from "timers/promises";
 
 import { JOB_FAILURE, namesOf } from "../../names";
+import { hasNoPod, isFinalRefusal } from "../../new-pod/admission";
 import { redacted } from "../../util/redact";
 import { describeSidecar, remainingSidecar, SIDECAR_ADVICE } from "../../util/sidecar";
-import { isFinalRefusal, listEvents, listJobPods, tryRequest, type ApiServer, type Connect } from "../api/api-server";
+import { listEvents, listJobPods, tryRequest, type ApiServer, type Connect } from "../api/api-server";
 
 /** Most Jobs finish before the first poll. The delay also leaves time for the same `pulumi up` to remove the cause. */
 const FIRST_POLL_SECONDS = 30;
@@ -20,9 +21,6 @@ const UNSCHEDULABLE_POLLS = 5;
 const SIDECAR_POLLS = 5;
 /** A process that uses the Automation API outlives the update, and must not poll a deleted Job forever. */
 const MAX_FAILED_READS = 6;
-
-export const hasNoPod = ({ status = {} }: V1Job): boolean =>
-    !status.active && !status.succeeded && !status.failed && !(status.conditions ?? []).length;
 
 const timeOf = ({ lastTimestamp, eventTime }: CoreV1Event): number =>
     new Date(lastTimestamp ?? eventTime ?? 0).getTime();
