@@ -1,6 +1,7 @@
 /** Why a pod is stuck or has failed, as Kubernetes reports it. */
-import type { CoreV1Event, V1Container, V1ContainerStatus, V1Pod, V1PodSpec } from "@kubernetes/client-node";
+import type { CoreV1Event, V1Container, V1ContainerStatus, V1Job, V1Pod, V1PodSpec } from "@kubernetes/client-node";
 
+import { hasNoPod, isFinalRefusal, remedyFor } from "../../components/etcd-cluster/for-cli";
 import { printable } from "../terminal/output";
 import type { Cluster } from "./cluster";
 
@@ -50,7 +51,10 @@ export interface JobPods {
     obstacle?: string;
 }
 
-/** Reads a Job's pods and obstacle once. Only events show a refused pod or a volume that does not mount. */
+/**
+ * Reads a Job's pods and obstacle once. Only events show a refused pod or a volume that does not mount. Throws if waiting cannot
+ * help.
+ */
 export async function pollJob(cluster: Cluster, job: string): Promise<JobPods> {
     let pods: V1Pod[];
     try {
@@ -68,5 +72,25 @@ export async function pollJob(cluster: Cluster, job: string): Promise<JobPods> {
     }
     const selector = `--field-selector=involvedObject.name=${pod?.metadata?.name ?? job},type=Warning`;
     const warnings = () => cluster.list<CoreV1Event>("events", selector).catch(() => []);
-    return { pods, obstacle: (pod && findObstacle(pod)) ?? describe(oldestFirst(await warnings()).at(-1)) };
+    const obstacle = pod && findObstacle(pod);
+    if (obstacle) {
+        return { pods, obstacle };
+    }
+    const warning = oldestFirst(await warnings()).at(-1);
+    if (warning?.reason === "FailedCreate") {
+        await throwIfRefused(cluster, job, warning);
+    }
+    return { pods, obstacle: describe(warning) };
+}
+
+/** The event may be about an earlier Job of the same name, whose cause has been fixed. */
+async function throwIfRefused(cluster: Cluster, name: string, event: CoreV1Event): Promise<void> {
+    const refusal = printable(event.message ?? "").replace(/^Error creating: /, "");
+    const job = isFinalRefusal(refusal) ? await cluster.get<V1Job>("job", name).catch(() => undefined) : undefined;
+    if (job && job.metadata?.uid === event.involvedObject.uid && hasNoPod(job)) {
+        const remedy = remedyFor(refusal) ?? "Change the policy, or the setting that it concerns.";
+        throw new Error(
+            `Kubernetes refuses the pod of Job ${name}: ${refusal}. ${remedy}\nThen run the command again. See docs/troubleshooting.md, 'Kubernetes refuses a pod'.`,
+        );
+    }
 }
