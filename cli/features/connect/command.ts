@@ -6,6 +6,7 @@ import * as path from "path";
 
 import { InvalidArgumentError, type Command } from "commander";
 
+import { coversHost, parseCertificates } from "../../../components/etcd-cluster/for-cli";
 import { execArguments, type Cluster } from "../../cluster/cluster";
 import { Forward } from "../../cluster/forward";
 import { waitForExit, succeeding } from "../../cluster/kubectl";
@@ -18,7 +19,12 @@ import { bestMember } from "../etcdctl/command";
 
 const READ_LOGIN = `. /scripts/lib/env.sh
 printf '%s\\n%s\\n' "$SCHEME" "$(cat "$PASSWORD_FILE")"
-[ -z "$TLS_DIR" ] || cat "$TLS_CA"`;
+[ -n "$TLS_DIR" ] || exit 0
+sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' "$TLS_DIR/tls.crt" | base64 | tr -d '\\n'
+echo
+cat "$TLS_CA"`;
+
+const LOOPBACK = "127.0.0.1";
 
 export function addConnect(program: Command): void {
     add(
@@ -39,6 +45,21 @@ function port(text: string): number {
     return Number(text);
 }
 
+/** A name of this machine that the members' certificate covers. Without one it only warns, because a client may verify another name. */
+function chooseHost(cluster: Cluster, pem: string): string {
+    const [certificate] = parseCertificates(pem);
+    if (!certificate || certificate.checkIP(LOOPBACK)) {
+        return LOOPBACK;
+    }
+    if (coversHost(certificate, "localhost")) {
+        return "localhost";
+    }
+    log(
+        `warning: the members' certificate covers neither ${LOOPBACK} nor localhost, so a local client will reject it. Add the name localhost to the certificate, or use: ${cluster.command("etcdctl -- ARGUMENTS")}`,
+    );
+    return LOOPBACK;
+}
+
 async function connect(
     cluster: Cluster,
     options: OutputOptions & { port?: number },
@@ -50,7 +71,8 @@ async function connect(
         cluster.kubectl.run(execArguments(name, ["-c", READ_LOGIN])),
         `read the login in ${name}`,
     );
-    const [scheme, password, ...ca] = login.split("\n");
+    const [scheme, password, certificate, ...ca] = login.split("\n");
+    const host = scheme === "https" ? chooseHost(cluster, atob(certificate!)) : LOOPBACK;
     if (memberVariable(view, "ETCD_CLIENT_CERT_AUTH") === "true") {
         log("This cluster requires a client certificate: set ETCDCTL_CERT and ETCDCTL_KEY too.");
     }
@@ -69,7 +91,7 @@ async function connect(
         const caFile = path.join(directory, "ca.crt");
         fs.writeFileSync(caFile, ca.join("\n"));
         const variables = {
-            ETCDCTL_ENDPOINTS: `${scheme}://127.0.0.1:${await forward.start(name, options.port)}`,
+            ETCDCTL_ENDPOINTS: `${scheme}://${host}:${await forward.start(name, options.port)}`,
             ETCDCTL_USER: "root",
             ETCDCTL_PASSWORD: password!,
             ...(scheme === "https" && { ETCDCTL_CACERT: caFile }),
