@@ -25,7 +25,7 @@ config:
   name:
     default: infra-etcd-cluster
     description: |-
-      Name of the StatefulSet and prefix of all other objects; a DNS label of at most 52 characters.
+      Name of the StatefulSet and prefix of all other objects; a DNS label of at most 45 characters.
       A change is refused.
   namespace:
     default: default
@@ -243,7 +243,7 @@ config:
   preflightChecks:
     default: true
     description: |-
-      Check that the namespace exists, that no other stack owns the cluster, and that Kubernetes admits the pods.
+      Check that the prerequisites exist, that no other stack owns the cluster, and that Kubernetes admits the pods.
       A change has no effect on the cluster.
   storageClass:
     default: ""

@@ -37,6 +37,7 @@ import { patches } from "./update/patches";
 import { secretData } from "./update/patches/secret-data";
 import { preflight } from "./update/preflight";
 import { falseConflicts } from "./update/preflight/false-conflicts";
+import { newStackChecks } from "./update/preflight/new-stack";
 import { progress } from "./update/preflight/progress";
 import { hasMigrated } from "./update/preflight/replacement";
 import { sameObjects } from "./update/preflight/same-objects";
@@ -113,6 +114,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const hasObjects = resumption.journal.then((journal) => journal && !journal.wasMissing);
         const pin = pinKubernetesCluster(name, () => context, hasObjects);
         const preview = summary(name, () => context);
+        const newStack = newStackChecks(name, args, awaited, () => context);
         const extensions = [
             changeGuards(name, args, () => context),
             pin,
@@ -124,6 +126,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
             patches(name, () => context),
             progress(name, () => context),
             preflight(name, () => context),
+            newStack,
             resumption.updates,
             falseConflicts(name, () => context),
             preview,
@@ -198,7 +201,11 @@ export class EtcdCluster extends pulumi.ComponentResource {
         registerDefragmentation(context, token, { rolledOut });
         registerReplacement(context, token, { rolledOut });
         registerMonitoring(context, expiries, { rolledOut, delivered });
-        const pending = Promise.all([resumption.settled(), preview.announce({ losses, recovery })]);
+        const pending = Promise.all([
+            resumption.settled(),
+            preview.announce({ losses, recovery }),
+            newStack.warnIfExisting(),
+        ]);
         const afterAll = children.finish(
             context,
             pending.then(() => Promise.all(delivered)),

@@ -112,6 +112,9 @@ export const namesOf = (name: string) => ({
 
 export type Names = ReturnType<typeof namesOf>;
 
+/** The longest cluster name that works with every feature. A CronJob's name has at most 52 characters, and ours add 7. */
+export const MAX_NAME_LENGTH = 45;
+
 /**
  * Name of the Secret with the key that signs auth tokens. Each key has its own Secret, named in the pod template, so a
  * pod that is recreated on the old revision during a rotation still gets the old key.

@@ -83,17 +83,18 @@ describe("the rollout of a new stack", () => {
     it("keeps both remediations within the length of an event", () => {
         const uid = "0b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8";
         const state = [`uid ${uid}`, `bootstrap-in ${uid}`, "configured 0 nonce file.db", ...EMPTY];
-        for (const kind of ["found", "unreadable"]) {
-            const { verdict } = poll(state, { finding: `${kind}: ${"x".repeat(2000)}` });
-            assert.ok(verdict!.slice(0, 2000).includes(`confirmEmptyCluster ${uid} && pulumi up`), verdict);
-        }
+        const eventOf = (kind: string) =>
+            poll(state, { finding: `${kind}: ${"x".repeat(2000)}` }).verdict!.slice(0, 2000);
+        assert.ok(eventOf("found").includes(`confirmEmptyCluster ${uid} && pulumi up`));
+        assert.match(eventOf("unreadable"), /Fix that and run pulumi up again/);
     });
 
     it("stops if the store cannot be read, unless backup.check is off", () => {
         const finding = "unreadable: access denied";
         const { out, verdict } = poll(NEW, { finding });
         assert.deepEqual(out, [RESUME]);
-        assert.match(verdict!, /cannot be read: access denied\. .* confirmEmptyCluster first /);
+        assert.match(verdict!, /cannot be read: access denied\. Fix that/);
+        assert.doesNotMatch(verdict!, /confirmEmptyCluster/);
         assert.deepEqual(poll(NEW, { finding, check: "off" }), { out: [RESUME, PERMIT], verdict: undefined });
     });
 

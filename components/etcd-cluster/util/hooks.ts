@@ -7,7 +7,7 @@ import { AsyncResource } from "async_hooks";
  */
 const counts = new Map<string, number>();
 
-export function hookName(name: string): string {
+function hookName(name: string): string {
     const count = (counts.get(name) ?? 0) + 1;
     counts.set(name, count);
     return count === 1 ? name : `${name}-${count}`;

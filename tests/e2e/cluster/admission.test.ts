@@ -137,7 +137,7 @@ describe("under a company's admission policies", function () {
         // Only the Job's script reports a missing Secret, and that saves three restarts.
         const tlsMigration = { stage: "prepare", from: "generated" };
         await stack.configureAll({ tls: "secret", tlsSecret: "missing", tlsMigration });
-        assert.match((await stack.up()).text, /Secret missing does not exist/);
+        assert.match((await stack.up()).text, /Secret missing does not exist, or has no PEM data/);
         assert.doesNotMatch(await refusedIn(stack.namespace), /breaks the rule/);
         await stack.remove();
     });

@@ -34,12 +34,14 @@ describe("backups", () => {
             const keys = ["access-key-id", "secret-access-key"].map((key) => `--from-literal=${key}=x`);
             await stack.kubectl("create", "secret", "generic", "keys", ...keys);
 
-            // A store that is down may have backups, so the new stack starts only with a confirmation.
+            // A store that is down may have backups, so the new stack starts only without the check.
             const { text } = await stack.up();
             assert.match(text, /refused to start an empty cluster: .* cannot be read: .*connection refused/);
-            await stack.configure({ confirmEmptyCluster: /confirmEmptyCluster (\S+)/.exec(text)![1]! });
+            await stack.configureAt("backup.check", "off");
+            await stack.upped();
+            await stack.unsetAt("backup.check");
 
-            // It still fails `pulumi up`, but only after the cluster is up and has its outputs.
+            // The check fails `pulumi up`, but the cluster keeps its outputs.
             const first = await stack.up();
             assert.ok(!first.ok, first.text);
             assert.match(first.text, /backup settings do not work: cannot write to store:away: .*connection refused/);

@@ -89,13 +89,8 @@ describe("TLS with cert-manager", () => {
                 assert.ok((await stack.preview()).ok);
                 const without = await stack.up();
                 assert.ok(!without.ok);
-                const failed = [...without.text.matchAll(/creation of resource "\S+::(\S+)" with kind .* CRDs /g)];
-                const names = new Set(failed.map(([, name]) => name));
-                assert.deepEqual([...names], ["etcd-self-signed"], without.text);
-                assert.match(without.text, /no matches for kind "Issuer" in version "cert-manager\.io\/v1"/);
-                // Nothing is created that Pulumi would wait for: a Service without pods would block it for ten minutes.
-                assert.equal(await get("statefulset,job"), "");
-                assert.equal(await get(`service/${NAME}-client`), "");
+                assert.match(without.text, /nothing was created: [^]*certificates.cert-manager.io does not exist/);
+                assert.equal(await get("statefulset,job,service"), "");
 
                 await installDefinitions();
                 const ca = await TestCa.make();

@@ -152,7 +152,7 @@ describe("engine behaviour", () => {
             await stack.configure({ namespace: "nowhere" });
             const warned = await stack.preview();
             assert.ok(warned.ok, warned.text);
-            assert.match(warned.text, /namespace nowhere does not exist\./);
+            assert.match(warned.text, /Namespace nowhere does not exist\./);
             const homeless = await stack.up();
             assert.ok(!homeless.ok);
             assert.match(homeless.text, /nothing was created: [^]*\n *kubectl .*create namespace nowhere\n/);

@@ -128,7 +128,7 @@ describe("a program that uses the component", () => {
         stack = await create({});
         const preview = await stack.preview();
         assert.ok(preview.ok, shown(preview));
-        assert.match(warnings(preview).join(), new RegExp(`namespace ${namespace} does not exist\\. Unless`));
+        assert.match(warnings(preview).join(), new RegExp(`Namespace ${namespace} does not exist`));
 
         const refused = await refusedUp(stack);
         assert.equal(errors(refused).length, 1, shown(refused));

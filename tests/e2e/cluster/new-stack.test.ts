@@ -43,7 +43,12 @@ describe("a new stack whose store has backups of its name", () => {
     after(() => Promise.all([lost?.remove(), stack?.remove(), bucket.remove()]));
 
     it("stops while the store cannot be read", async () => {
-        assert.match(await refused(stack), /cannot be read: the store's Secret does not exist.* confirmEmptyCluster /);
+        const secret = bucket.backup.s3!.secret as string;
+        await stack.kubectl("create", "secret", "generic", secret);
+        const error = await refused(stack);
+        assert.match(error, /cannot be read: the store's Secret .* has no access-key-id/);
+        assert.doesNotMatch(error, /confirmEmptyCluster/);
+        await stack.kubectl("delete", "secret", secret);
     });
 
     it("searches again, and stops with the newest point and all that a restore needs", async () => {

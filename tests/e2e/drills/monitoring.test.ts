@@ -30,10 +30,7 @@ describe("monitoring", () => {
             await stack.configure({ monitoring: { enabled: true }, monitoringNamespace: "monitoring" });
             const without = await stack.up();
             assert.ok(!without.ok);
-            assert.match(
-                without.text,
-                /this Kubernetes cluster has no PodMonitor, because the Prometheus operator is not/,
-            );
+            assert.match(without.text, /podmonitors.monitoring.coreos.com does not exist. Install the Prometheus/);
             assert.match(without.text, /pulumi config rm monitoring/);
 
             await define(process.env.TEST_PROMETHEUS_OPERATOR!, PROMETHEUS_TYPES);

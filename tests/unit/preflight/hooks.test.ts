@@ -84,20 +84,20 @@ describe("the preflight checks", () => {
             it(`fail pulumi up and warn in a preview, with the ${provider ?? "explicit"} provider`, async () => {
                 await assert.rejects(check({}, { provider }), {
                     message:
-                        /^refused, nothing was created: namespace apps does not exist\. .*\n {2}etcd-cluster kubectl --stack \S+ -- create namespace apps\n/,
+                        /^refused, nothing was created: .*\n {2}namespace: Namespace apps does not exist\. .*\n {4}etcd-cluster kubectl --stack \S+ -- create namespace apps\n/,
                 });
-                assert.deepEqual([waitedSeconds, ...new Set(lines())], [10, "GET /api/v1/namespaces/apps"]);
+                assert.deepEqual([waitedSeconds, ...new Set(lines())], [30, "GET /api/v1/namespaces/apps"]);
                 const warnings = await warningsDuring(() => check({}, { provider, preview: true }));
-                assert.match(warnings.join(), /^namespace apps does not exist\. Unless this program creates it/);
+                assert.match(warnings.join(), /unless this program creates them:\n.*Namespace apps does not exist/);
             });
         }
 
         it("use a kubeconfig that is an object, and the provider's choice of a cluster in it", async () => {
             const kubeconfig = JSON.parse(server.kubeconfig);
-            await assert.rejects(check({}, { provider: { kubeconfig } }), /namespace apps does not exist/);
+            await assert.rejects(check({}, { provider: { kubeconfig } }), /Namespace apps does not exist/);
             kubeconfig.contexts[0].context.cluster = "missing";
             const provider = { kubeconfig: JSON.stringify(kubeconfig), cluster: "stub" };
-            await assert.rejects(check({}, { provider }), /namespace apps does not exist/);
+            await assert.rejects(check({}, { provider }), /Namespace apps does not exist/);
         });
 
         it("warn if the cluster goes to default although the provider selects another one", async () => {
@@ -126,7 +126,7 @@ describe("the preflight checks", () => {
             await check({ namespace: pulumi.output("apps") }, { preview: true });
             assert.deepEqual(lines(), []);
             await assert.rejects(check({ namespace: pulumi.secret("apps") }), ({ message }: Error) => {
-                assert.match(message, /namespace \[secret\] does not exist/);
+                assert.match(message, /Namespace \[secret\] does not exist/);
                 return !message.includes("apps");
             });
         });

@@ -1,19 +1,18 @@
 /** Registers the Grafana dashboard and the objects for the Prometheus operator. */
 import * as k8s from "@pulumi/kubernetes";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 
 import { namesOf } from "../../names";
 import { MAX_SCRAPE_INTERVAL } from "../../settings/formats/alerts";
 import { resolved, type Options } from "../../settings/options";
-import { hookName } from "../../util/hooks";
 import { allOf, type After, type Context } from "../shared/context";
 import { metadata, objectLabels } from "../shared/metadata";
 import type { Expiries } from "../tls/expiries";
 import { archiverPodMonitor, backupPodMonitor, memberMatchers, podMonitor, prometheusRule } from "./prometheus";
 
 /**
- * The objects form a chain after the rollout. Without the Prometheus operator, the user therefore gets a running etcd
- * and a single error.
+ * The objects form a chain after the rollout. Without the Prometheus operator, an existing cluster therefore still gets its
+ * update, and the user a single error.
  */
 export function registerMonitoring(
     { name, options, parent }: Context,
@@ -23,7 +22,6 @@ export function registerMonitoring(
     if (options.layout.monitoring === false) {
         return;
     }
-    const hooks = { onError: [explainMissingOperator(name)] };
     const objects: Record<string, k8s.apiextensions.CustomResourceArgs> = {
         members: podMonitor(options),
         alerts: prometheusRule(options, expiries),
@@ -35,25 +33,10 @@ export function registerMonitoring(
         dependsOn: allOf(after),
     });
     for (const [role, object] of Object.entries(objects)) {
-        const opts = { parent, hooks, dependsOn: previous };
+        const opts = { parent, dependsOn: previous };
         previous = new k8s.apiextensions.CustomResource(`${name}-${role}`, object, opts);
     }
 }
-
-const UNKNOWN_KIND = /no matches for kind "(\w+)" in version "monitoring\.coreos\.com/;
-
-/** The provider's error names the unknown kind, but not the operator that defines it. */
-const explainMissingOperator = (name: string) =>
-    new pulumi.ErrorHook(hookName(`${name}-monitoring`), ({ errors }) => {
-        const [, kind] = UNKNOWN_KIND.exec(errors[0] ?? "") ?? [];
-        if (kind) {
-            void pulumi.log.error(
-                `monitoring: this Kubernetes cluster has no ${kind}, because the Prometheus operator is not installed. etcd is running and is not affected. Install the operator, or only its CustomResourceDefinitions, and run pulumi up again. To turn monitoring off instead, run pulumi config rm monitoring. See docs/monitoring.md, 'No metrics arrive'.`,
-            );
-        }
-        // Do not retry.
-        return false;
-    });
 
 /** The Grafana SDK is slow to load, so it is loaded only when a dashboard is needed. */
 // eslint-disable-next-line @typescript-eslint/no-require-imports

@@ -49,7 +49,7 @@ survey_handle_failure() {
     local why
     why=$(printf '%s' "${2%.}" | cut -c 1-500)
     if [ "$1" != off ]; then
-        abort_with "refused to start an empty cluster: the store may have backups of $SET_NAME, and cannot be read: $why. Fix that and run pulumi up again. To start without data anyway: $(cluster_state_confirm_command). See docs/backups.md, 'When the check of the store fails'"
+        abort_with "refused to start an empty cluster: the store may have backups of $SET_NAME, and cannot be read: $why. Fix that and run pulumi up again. See docs/backups.md, 'The first start'"
     fi
     event_emit_once Warning Unprotected "starting without data because backup.check is off, although the store cannot be read: $why"
     survey_permit_bootstrap

@@ -1,11 +1,8 @@
-import { MAX_REPLICAS, memberHost, namesOf } from "../../names";
+import { MAX_NAME_LENGTH, MAX_REPLICAS, memberHost } from "../../names";
 import { conflict, requestsAboveLimits, warning, type FeatureCheck } from "./findings";
 
 /** The limit for a DNS name, and therefore for a member's host name. */
 const MAX_HOST_LENGTH = 253;
-
-/** Kubernetes appends a suffix to a CronJob's name to name its Jobs. */
-const MAX_CRON_JOB_NAME = 52;
 
 export const MEMBER_CHECKS: FeatureCheck[] = [
     conflict(["clusterDomain", "name", "namespace"], ({ name, namespace, clusterDomain }) => {
@@ -18,14 +15,11 @@ export const MEMBER_CHECKS: FeatureCheck[] = [
     conflict(
         ["name", "backup", "defragmentation", "replaceLostMemberAfter"],
         ({ name, backup, defragmentation, replaceLostMemberAfter }) => {
-            const names = namesOf("");
-            const suffixes = [names.backup, names.defragmentation, names.replacement];
-            const maxLength = MAX_CRON_JOB_NAME - Math.max(...suffixes.map(({ length }) => length));
             const hasJobs = backup !== undefined || defragmentation !== "off" || replaceLostMemberAfter !== "off";
             return (
                 hasJobs &&
-                name.length > maxLength &&
-                `With backup, defragmentation or replaceLostMemberAfter, the CronJob names limit it to ${maxLength} characters. Shorten it, or disable those.`
+                name.length > MAX_NAME_LENGTH &&
+                `With backup, defragmentation or replaceLostMemberAfter, the CronJob names limit it to ${MAX_NAME_LENGTH} characters. Shorten it, or disable those.`
             );
         },
     ),

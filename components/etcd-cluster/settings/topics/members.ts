@@ -1,5 +1,5 @@
 /** Member count, name, resources and placement. */
-import { DEFAULT_NAMESPACE, MAX_REPLICAS } from "../../names";
+import { DEFAULT_NAMESPACE, MAX_NAME_LENGTH, MAX_REPLICAS } from "../../names";
 import { derive } from "../../util/unresolved";
 import { formatMi, memoryForTinyKeys } from "../formats/database-quota";
 import { resourcesSetting, withDefaultResources, type Resources } from "../formats/resources";
@@ -14,7 +14,7 @@ const REPLICAS = 3;
 /** Three members reach a quorum quickly at bootstrap, and the rest join afterwards. */
 const INITIAL_CLUSTER_SIZE = 3;
 
-/** The longest name that leaves room for `<name>-<ordinal>`, `<name>-client` and the revision label. */
+/** The longest name that leaves room for the revision label. update/preflight/new-stack.ts holds a new stack to a lower limit. */
 const NAME_LIMIT = 52;
 
 /** The requests fit a laptop. The limit follows the quota, and is never below 1Gi. */
@@ -54,9 +54,10 @@ export const MEMBERS = {
         kind: "text",
         plain: "names every object",
         check: isServiceName(NAME_LIMIT),
-        allowed: `a DNS label of at most ${NAME_LIMIT} characters of a-z 0-9 -, starting with a letter and not ending with -`,
+        allowed: `a DNS label of at most ${MAX_NAME_LENGTH} characters of a-z 0-9 -, starting with a letter and not ending with -`,
         default: "infra-etcd-cluster",
-        description: `Name of the StatefulSet and prefix of all other objects; a DNS label of at most ${NAME_LIMIT} characters`,
+        description: `Name of the StatefulSet and prefix of all other objects; a DNS label of at most ${MAX_NAME_LENGTH} characters`,
+        details: `An existing cluster may keep a name of up to ${NAME_LIMIT}`,
         examples: ["orders", "sessions"],
         change: REFUSED,
         refusal:

@@ -190,7 +190,7 @@ export const PODS = {
         ...BOOLEAN,
         default: true,
         description:
-            "Check that the namespace exists, that no other stack owns the cluster, and that Kubernetes admits the pods",
+            "Check that the prerequisites exist, that no other stack owns the cluster, and that Kubernetes admits the pods",
         details:
             "The checks also find kept volumes and defective certificates, and use the provider's kubeconfig. Turn them off if one is wrong for your cluster. The command then skips its check of a member's new pod too",
         change: "has no effect on the cluster",

@@ -43,8 +43,9 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      */
     initialClusterSize?: pulumi.Input<number>;
     /**
-     * Name of the StatefulSet and prefix of all other objects; a DNS label of at most 52 characters. Changing it is
-     * refused. It cannot be an Output, because it names every object.
+     * Name of the StatefulSet and prefix of all other objects; a DNS label of at most 45 characters. An existing
+     * cluster may keep a name of up to 52. Changing it is refused. It cannot be an Output, because it names every
+     * object.
      * @default "infra-etcd-cluster"
      */
     name?: string;
@@ -257,10 +258,10 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      */
     pod?: pulumi.Input<Pod>;
     /**
-     * Check that the namespace exists, that no other stack owns the cluster, and that Kubernetes admits the pods. The
-     * checks also find kept volumes and defective certificates, and use the provider's kubeconfig. Turn them off if one
-     * is wrong for your cluster. The command then skips its check of a member's new pod too. Changing it has no effect
-     * on the cluster.
+     * Check that the prerequisites exist, that no other stack owns the cluster, and that Kubernetes admits the pods.
+     * The checks also find kept volumes and defective certificates, and use the provider's kubeconfig. Turn them off if
+     * one is wrong for your cluster. The command then skips its check of a member's new pod too. Changing it has no
+     * effect on the cluster.
      * @default true
      */
     preflightChecks?: pulumi.Input<boolean>;

@@ -9,6 +9,7 @@ import type {
     BatchV1Api,
     CoreV1Api,
     CoreV1Event,
+    CustomObjectsApi,
     KubernetesObjectApi,
     V1Job,
     V1Pod,
@@ -27,6 +28,7 @@ export interface ApiServer extends ProviderSettings {
     apps: AppsV1Api;
     authorization: AuthorizationV1Api;
     batch: BatchV1Api;
+    custom: CustomObjectsApi;
     objects: KubernetesObjectApi;
     /** The namespace of the kubeconfig's context, if it names one. */
     namespace?: string;
@@ -46,7 +48,7 @@ export type Connect = () => Promise<ApiServer | undefined>;
 /** Rejects if the settings select no cluster. */
 export async function apiServerOf(settings: ProviderSettings, timeoutMs = TIMEOUT_MS): Promise<ApiServer> {
     const { kubeconfig = process.env.KUBECONFIG, context, cluster } = settings;
-    const { AppsV1Api, AuthorizationV1Api, BatchV1Api, CoreV1Api, KubeConfig, KubernetesObjectApi } =
+    const { AppsV1Api, AuthorizationV1Api, BatchV1Api, CoreV1Api, CustomObjectsApi, KubeConfig, KubernetesObjectApi } =
         await loadClientLibrary();
     const config = new KubeConfig();
     // The library's own merge prefers the last file, and refuses repeated names.
@@ -72,6 +74,7 @@ export async function apiServerOf(settings: ProviderSettings, timeoutMs = TIMEOU
         apps: config.makeApiClient(AppsV1Api),
         authorization: config.makeApiClient(AuthorizationV1Api),
         batch: config.makeApiClient(BatchV1Api),
+        custom: config.makeApiClient(CustomObjectsApi),
         objects: config.makeApiClient(KubernetesObjectApi),
         namespace: config.getContextObject(config.currentContext)?.namespace,
         ...settings,

@@ -9,6 +9,7 @@ export const USED_PARTS = [
     "AuthorizationV1Api",
     "BatchV1Api",
     "CoreV1Api",
+    "CustomObjectsApi",
     "KubeConfig",
     "KubernetesObjectApi",
     "Observable",

@@ -12,10 +12,8 @@ import { input, inputsOf, type OptionsIn } from "../../settings/options";
 import { known } from "../../util/awaiting";
 import { errorHooks, resourceHook } from "../../util/hooks";
 import { redacted, withRedactedError } from "../../util/redact";
-import { isUnresolved } from "../../util/unresolved";
 import { tryRequest, type Connect } from "../api/api-server";
 import { connectFor, connectTo } from "../api/connect";
-import { providerValuesOf } from "../api/provider-settings";
 import { withHooks, type Extension, type Hooks } from "../engine/extension";
 import { hasTemplateOf, ownManifest } from "../engine/own-objects";
 import { checkBeforeJob, checkTemplate } from "./admission";
@@ -23,7 +21,6 @@ import { warnOfDrift } from "./drift";
 import { explainFailure } from "./failed-job";
 import { findKeptVolumes, KEPT_KEYS } from "./kept-volumes";
 import { reportIgnoredRestart } from "./kubectl-rollout";
-import { checkNamespace, warnIfOtherNamespace } from "./namespace";
 import { refuseWhileOldMembersRemain } from "./old-members";
 import { refuseSecondOwner } from "./owner";
 import { refuseWithoutPvcDeletion } from "./permission";
@@ -63,19 +60,6 @@ export function preflight(name: string, context: () => Context): Extension {
         }
     };
 
-    const namespace = hook("namespace", true, async () => {
-        const given = input(context().options, "namespace");
-        // An Output probably comes from a Namespace in the same program, which a preview does not create.
-        if (pulumi.runtime.isDryRun() && isUnresolved(given)) {
-            return;
-        }
-        const found = (await known<string>(given))!;
-        warnIfOtherNamespace(
-            found,
-            (await providerValuesOf(context().parent))?.namespace || (await connect())?.namespace,
-        );
-        await checkNamespace(connect, found, redacted(found, await context().secrets));
-    });
     const owner = hook("owner", true, async ({ urn }) => {
         const found = await known<string>(input(context().options, "namespace"));
         if (found === undefined) {
@@ -209,7 +193,7 @@ export function preflight(name: string, context: () => Context): Extension {
               ? { beforeCreate: [permission] }
               : undefined;
     return {
-        hooks: { beforeCreate: [owner, keptVolumes, namespace], beforeUpdate: [oldMembers] },
+        hooks: { beforeCreate: [owner, keptVolumes], beforeUpdate: [oldMembers] },
         forChild: ({ name: child, type, opts }) =>
             withHooks(
                 UPDATED_IN_PLACE.test(type) ? withHooks(opts, { beforeUpdate: [drift] }) : opts,
