@@ -162,6 +162,9 @@ export const selectorOf = (name: string): string =>
         .map((label) => label.join("="))
         .join();
 
+/** A label of the members' pods that the headless Service does not select; see resources/network/services.ts. */
+export const MEMBER_LABEL = "etcd-cluster/member";
+
 /** Labels of the rollout pod. They differ from the members' so that no Service or disruption budget selects it. */
 export const rolloutLabelsOf = appLabels("etcd-rollout");
 

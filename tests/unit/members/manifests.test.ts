@@ -44,7 +44,7 @@ describe("the Services", () => {
         assert.equal(client.spec.type, "ClusterIP");
         assert.equal(client.spec.publishNotReadyAddresses, undefined);
         assert.deepEqual(client.spec.ports, [{ name: "client", port: 2379, targetPort: "client" }]);
-        assert.deepEqual(client.spec.selector, LABELS);
+        assert.deepEqual(client.spec.selector, { ...LABELS, "etcd-cluster/member": "true" });
         const nodePort = clientService(optionsOf({ clientServiceType: "NodePort", nodePort: 30001 })) as any;
         assert.equal(nodePort.spec.type, "NodePort");
         assert.equal(nodePort.spec.ports[0].nodePort, 30001);
@@ -61,7 +61,7 @@ describe("the Services", () => {
         assert.equal(metadata.annotations["external-dns.alpha.kubernetes.io/hostname"], "etcd-2.example.org");
         assert.deepEqual(spec, {
             type: "NodePort",
-            selector: { ...LABELS, "statefulset.kubernetes.io/pod-name": "infra-etcd-cluster-2" },
+            selector: { "k8s-app": "infra-etcd-cluster", "statefulset.kubernetes.io/pod-name": "infra-etcd-cluster-2" },
             ports: [{ name: "client", port: 2379, targetPort: "client" }],
         });
         const withLoadBalancers = optionsOf({ memberServices: { type: "LoadBalancer" }, loadBalancerClass: "a.io/b" });

@@ -72,6 +72,7 @@ const names = (list: any[]) => list.map(({ name }) => name);
 const PVC_TEMPLATES =
     '[{"apiVersion":"v1","kind":"PersistentVolumeClaim","metadata":{"labels":{"app":"etcd","k8s-app":"infra-etcd-cluster"},"name":"datadir"},"spec":{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1Gi"}}}}]';
 const LABELS = '{"app":"etcd","k8s-app":"infra-etcd-cluster"}';
+const CLIENT_SELECTOR = '{"app":"etcd","etcd-cluster/member":"true","k8s-app":"infra-etcd-cluster"}';
 const SELECTOR = `{"matchLabels":${LABELS}}`;
 
 describe("the pod settings", () => {
@@ -84,9 +85,8 @@ describe("the pod settings", () => {
             assert.equal(JSON.stringify(set!.inputs.spec.selector), SELECTOR);
             const [budget] = of("PodDisruptionBudget");
             assert.equal(JSON.stringify(budget!.inputs.spec.selector), SELECTOR);
-            for (const { inputs } of of("Service")) {
-                assert.equal(JSON.stringify(inputs.spec.selector), LABELS);
-            }
+            const selectors = of("Service").map(({ inputs }) => JSON.stringify(inputs.spec.selector));
+            assert.deepEqual(new Set(selectors), new Set([LABELS, CLIENT_SELECTOR]));
         }
     });
 

@@ -3,7 +3,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { createHash } from "crypto";
 
-import { labelsOf, namesOf, OWNER, STORAGE_SIZE } from "../../names";
+import { labelsOf, MEMBER_LABEL, namesOf, OWNER, STORAGE_SIZE } from "../../names";
 import { GRACE_SECONDS } from "../../settings/checks/pod-reserved-names";
 import { resolved, type Options, type OptionsIn } from "../../settings/options";
 import type { EtcdAuthTokenType } from "../../settings/types/credentials";
@@ -74,8 +74,9 @@ export function podTemplate(
     const restartAnnotation = options.restartTrigger !== undefined && {
         "etcd-cluster/restart-trigger": options.restartTrigger,
     };
+    const labels = { ...labelsOf(options.name), [MEMBER_LABEL]: "true" };
     return memberTemplate(options, {
-        metadata: { labels: labelsOf(options.name), annotations: { ...caAnnotation, ...restartAnnotation } },
+        metadata: { labels, annotations: { ...caAnnotation, ...restartAnnotation } },
         spec: {
             serviceAccountName: namesOf(options.name).serviceAccount,
             automountServiceAccountToken: true,

@@ -3,7 +3,7 @@ import type { V1ServiceSpec } from "@kubernetes/client-node";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import { CLIENT_PORT, clusterUrl, memberHost, ordinalsOf, stableHost } from "../../names";
+import { CLIENT_PORT, clusterUrl, MEMBER_LABEL, memberHost, ordinalsOf, stableHost } from "../../names";
 import { withOrdinal } from "../../settings/formats/member-services";
 import { input, resolved, type Options } from "../../settings/options";
 import { schemeOf } from "../../settings/options/tls-sources";
@@ -26,7 +26,9 @@ export interface Endpoints {
 export function registerEndpoints(context: Context, after: After<"prepared">): Endpoints {
     const { name, options, parent, applied } = context;
     const opts = { parent, dependsOn: allOf(after), hooks: { beforeUpdate: [refuseOtherClass(name)] } };
-    const client = new k8s.core.v1.Service(`${name}-client`, clientService(options), opts);
+    // An existing Service never gains the label, because it would lose the running pods that lack it.
+    const ignoreChanges = [`spec.selector["${MEMBER_LABEL}"]`];
+    const client = new k8s.core.v1.Service(`${name}-client`, clientService(options), { ...opts, ignoreChanges });
     const scheme = schemeOf(options);
     const ordinals = ordinalsOf(options.replicas);
     const hostOf = options.stableAddresses ? stableHost : memberHost;

@@ -1,7 +1,20 @@
-/** The Services: a headless one for member DNS names, one for clients, and optionally one per member. */
+/**
+ * The Services: a headless one for member DNS names, one for clients, and optionally one per member. No two have the same selector,
+ * because Gatekeeper's K8sUniqueServiceSelector refuses that, and so does AKS Automatic.
+ */
 import type * as k8s from "@pulumi/kubernetes";
 
-import { CLIENT_PORT, labelsOf, memberServiceName, METRICS_PORT, namesOf, PEER_PORT, podName } from "../../names";
+import {
+    CLIENT_PORT,
+    labelsOf,
+    MEMBER_LABEL,
+    memberServiceName,
+    METRICS_PORT,
+    namesOf,
+    PEER_PORT,
+    podLabelsOf,
+    podName,
+} from "../../names";
 import { withOrdinal } from "../../settings/formats/member-services";
 import { resolved, type Options, type OptionsIn } from "../../settings/options";
 import type { ClientServiceType, EtcdMemberServices } from "../../settings/types/network";
@@ -13,8 +26,7 @@ const MEMBER_PORTS = [
     { name: "peer", port: PEER_PORT, targetPort: "peer" },
 ];
 
-const selectorOfMember = (name: string, ordinal: number): Record<string, string> => ({
-    ...labelsOf(name),
+const podNameLabel = (name: string, ordinal: number): Record<string, string> => ({
     "statefulset.kubernetes.io/pod-name": podName(name, ordinal),
 });
 
@@ -40,7 +52,7 @@ export function stableService(options: Options, ordinal: number): k8s.core.v1.Se
         },
         spec: {
             publishNotReadyAddresses: true,
-            selector: selectorOfMember(options.name, ordinal),
+            selector: { ...labelsOf(options.name), ...podNameLabel(options.name, ordinal) },
             ports: [...MEMBER_PORTS, { name: "metrics", port: METRICS_PORT, targetPort: "metrics" }],
         },
     };
@@ -77,9 +89,10 @@ export function clientService(options: Options): k8s.core.v1.ServiceArgs {
                 }),
             ),
         },
-        spec: resolved(options, [...TYPE_KEYS, "clientServiceType", "nodePort"], (plain) => ({
+        spec: resolved(options, [...TYPE_KEYS, "clientServiceType", "nodePort", "adopt"], (plain) => ({
             ...typeSettings(plain, plain.clientServiceType),
-            selector: labelsOf(plain.name),
+            // The pods of an adopted StatefulSet lack the label until they have restarted.
+            selector: { ...labelsOf(plain.name), ...(!plain.adopt && { [MEMBER_LABEL]: "true" }) },
             ports: [clientPort(plain.nodePort)],
         })),
     };
@@ -97,7 +110,7 @@ export function memberService(options: Options, ordinal: number): k8s.core.v1.Se
         },
         spec: resolved(options, [...TYPE_KEYS, "memberServices"], (plain) => ({
             ...typeSettings(plain, plain.memberServices!.type),
-            selector: selectorOfMember(plain.name, ordinal),
+            selector: { ...podLabelsOf(plain.name), ...podNameLabel(plain.name, ordinal) },
             ports: [clientPort()],
         })),
     };
