@@ -40,13 +40,13 @@ config:
     - apps
   # The namespace that Prometheus runs in.
   monitoringNamespace: monitoring
-  # Only a backup helps if all volumes are lost or deleted by mistake. The preview refuses this until you name your bucket.
+  # Only a backup helps if all volumes are lost or deleted by mistake. The preview refuses this until you name your bucket and its region.
   # For the Secret, the other stores and encryption, see docs/backups.md.
   backup:
     schedule: "0 * * * *"
     s3:
       bucket: ""
-      region: eu-central-1
+      region: ""
       secret: etcd-store
   # Returns unused database pages to the volumes. Choose a minute without a backup.
   defragmentation: "47 * * * *"

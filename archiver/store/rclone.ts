@@ -96,6 +96,9 @@ function parseLogEntry(line: string): LogEntry | undefined {
 
 /** Must match store_error in scripts/backup/lib/store.sh. */
 function withAdvice(error: string): string {
+    if (/PermanentRedirect|AuthorizationHeaderMalformed|IllegalLocationConstraint/.test(error)) {
+        return `set s3.region to the region of the bucket: ${error}`;
+    }
     return /signed by unknown authority|--ca-cert/.test(error)
         ? `the store's Secret needs the key ca.crt, with the PEM certificate of the CA of the store or its proxy: ${error}`
         : error;

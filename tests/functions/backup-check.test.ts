@@ -21,7 +21,7 @@ describe("the check of the store", () => {
     });
 
     for (const [what, faults, why] of [
-        ["write", "*--immutable*) denied ;;", "cannot write to store:bucket: denied"],
+        ["write", "*--no-check-dest*) denied ;;", "cannot write to store:bucket: denied"],
         ["read", "*/back.json) denied ;;", "cannot read from store:bucket: denied"],
         [
             "read the same bytes",
@@ -47,21 +47,17 @@ describe("the check of the store", () => {
         });
     }
 
-    it("asks for a listing to learn why S3 refused the HEAD request of an upload", () => {
-        const head = "operation error S3: HeadObject, StatusCode: 403, api error Forbidden: Forbidden";
-        const upload = `*--immutable*) echo '${head}' >&2; return 1 ;;`;
-        assert.equal(
-            check(`${upload} lsf*) echo InvalidAccessKeyId >&2; return 1 ;;`).verdict,
-            "store: cannot write to store:bucket: InvalidAccessKeyId",
-        );
-        assert.equal(check(`${upload} lsf*) ;;`).verdict, `store: cannot write to store:bucket: ${head}`);
+    it("repeats an upload that has failed once", () => {
+        const once = '*--no-check-dest*) if [ -e tried ]; then works "$@"; else touch tried; denied; fi ;;';
+        assert.deepEqual(check(once), passed(false));
     });
 
     it("says where to look when the upload times out", () => {
         assert.equal(
-            check("*--immutable*) return 143 ;;").verdict,
+            check("*--no-check-dest*) return 143 ;;").verdict,
             "store: cannot write to store:bucket: rclone timed out after 60 s. Check the endpoint, the proxy, and any firewall or NetworkPolicy on the way",
         );
+        assert.match(check("*--no-check-dest*) echo 'i/o timeout' >&2; false ;;").verdict!, /timeout\. Check the/);
     });
 
     it("deletes nothing if retention is left to the bucket", () => {

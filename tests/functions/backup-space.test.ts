@@ -33,7 +33,7 @@ function run({ script = "copy", capacity = 4, faults = "", env = {}, existing = 
     if (script === "publish") {
         shell.has(`data/${DIRECTORY}/${STEM}.db`);
     }
-    const full = `*--immutable*)
+    const full = `*--immutable* | *--no-check-dest*)
         if [ "$(find . -name '*.db' | wc -l)" -lt ${capacity} ]; then works "$@"; else echo 'no space left on device' >&2; false; fi ;;`;
     const { status } = shell.run(`${rclone(faults + full)}\nevent_emit() { :; }\nrecord_hash() { :; }\nmain`);
     const left = stored(shell).flatMap((name) => /^(.*)\.db$/.exec(name)?.[1] ?? []);
@@ -98,6 +98,6 @@ describe("a full store", () => {
         assert.equal(run({ script: "check" }).status, 0);
         assert.equal(run({ script: "check", env: { BEFORE_ROLLBACK: "yes" } }).status, 1);
         assert.equal(run({ script: "check", capacity: 0, existing: [] }).status, 1);
-        assert.equal(run({ script: "check", faults: "*--immutable*) denied ;;" }).status, 1);
+        assert.equal(run({ script: "check", faults: "*--no-check-dest*) denied ;;" }).status, 1);
     });
 });

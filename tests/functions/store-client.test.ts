@@ -55,6 +55,17 @@ describe("the store's credentials", () => {
         assert.deepEqual(given("s3", { ...s3, AWS_ACCESS_KEY_ID: "other", AWS_SECRET_ACCESS_KEY: "other" }), both);
     });
 
+    it("lose the quotes that kubectl keeps from an env file", () => {
+        const url = "https://account/backups?sig=x";
+        assert.deepEqual(given("s3", { AWS_ACCESS_KEY_ID: '"id"', AWS_SECRET_ACCESS_KEY: "'key'\r" }), both);
+        assert.deepEqual(given("azureblob", { "account-key": '"key"' }), ["RCLONE_CONFIG_STORE_KEY=key"]);
+        assert.deepEqual(given("azureblob", { "sas-url": `"${url}"` }), [`RCLONE_CONFIG_STORE_SAS_URL=${url}`]);
+    });
+
+    it("keep a quote that has no partner", () => {
+        assert.deepEqual(given("azureblob", { "account-key": `"k"ey'` }), [`RCLONE_CONFIG_STORE_KEY="k"ey'`]);
+    });
+
     it("are the path of a service account's key for Google Cloud Storage", () => {
         assert.deepEqual(given("gcs", { "service-account.json": "{}" }), [
             "RCLONE_CONFIG_STORE_SERVICE_ACCOUNT_FILE=/secrets/store/service-account.json",

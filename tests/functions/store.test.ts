@@ -20,7 +20,7 @@ describe("a SAS URL", () => {
     it("is passed on unchanged, or rejected if malformed, because rclone would log it", () => {
         assert.equal(opens(URL), URL);
         const token = URL.split("?")[1]!;
-        for (const wrong of [token, `?${token}`, `${URL}\r`, `${URL} `, `"${URL}"`, "https://account/backups?"]) {
+        for (const wrong of [token, `?${token}`, `${URL}\r`, `${URL} `, `"${URL}`, "https://account/backups?"]) {
             const message = opens(wrong);
             assert.match(message, /^store sas-url in the store's Secret /, wrong);
             assert.doesNotMatch(message, /c2lnbmF0dXJl/);

@@ -4,6 +4,7 @@ import { randomUUID } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
+import { AwsBucket, REGIONS } from "../support/shell/aws-bucket";
 import { Backup, BUCKET, Store, type Access } from "../support/shell/backup";
 import { Cluster } from "../support/shell/cluster";
 import { environment } from "../support/shell/environment";
@@ -193,9 +194,24 @@ describe("the backup store", () => {
             await assertReports(store, /^store: cannot write to store:missing\/some\/where: .*NoSuchBucket/);
         });
 
+        it("for an AWS bucket in another region, which the archiver could not write to", async () => {
+            const aws = await AwsBucket.start();
+            try {
+                assert.equal(await Backup.check(cluster, aws.accessIn(REGIONS.right)), "");
+                await assertReports(aws.accessIn(REGIONS.wrong), /^store: cannot write to .*s3\.region.*301/);
+            } finally {
+                aws.stop();
+            }
+        });
+
+        it("with keys that an env file has put in quotes", async () => {
+            const quoted = Object.entries(store.secrets).map(([entry, value]) => [entry, `"${value}"`]);
+            assert.equal(await Backup.check(cluster, { env: store.env, secrets: Object.fromEntries(quoted) }), "");
+        });
+
         it("for an endpoint that is unknown, refuses connections or never answers", async () => {
             store.intercept = () => true;
-            await assertReports(store, /^store: cannot write to .*timed out after 60 s. Check the endpoint/, 90);
+            await assertReports(store, /^store: cannot write to .*timeout.* Check the endpoint/, 45);
             await store.stop();
             await assertReports(store, /^store: cannot write to .*connection refused/);
             store.settings = { endpoint: "https://mistyped.example" };
@@ -206,7 +222,7 @@ describe("the backup store", () => {
             const all = [...READ_AND_WRITE, "s3:DeleteObject"];
             for (const [missing, why] of [
                 ["s3:ListBucket", /^store: cannot list .*AccessDenied/],
-                ["s3:GetObject", /^store: cannot write to .*HeadObject.*403/],
+                ["s3:GetObject", /^store: cannot read from .*403/],
                 ["s3:PutObject", /^store: cannot write to .*PutObject.*AccessDenied/],
                 ["s3:DeleteObject", /^store: cannot delete from .*AccessDenied.*set backup.retention to bucket$/],
             ] as const) {

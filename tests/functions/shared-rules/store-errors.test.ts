@@ -1,4 +1,4 @@
-// The errors of rclone that only ca.crt in the store's Secret can fix. The scripts and the archiver each run rclone themselves.
+// The errors of rclone that get advice. The scripts and the archiver each run rclone themselves.
 import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
@@ -49,6 +49,17 @@ for (const [side, report] of Object.entries({ "the scripts": errorOfScripts, "th
         it("names ca.crt if a CA is missing, and only then", async () => {
             for (const [error, isAdvised] of ERRORS) {
                 assert.equal(await report(error), isAdvised ? `${ADVICE}: ${error}` : error);
+            }
+        });
+
+        it("names s3.region if the bucket is in another region", async () => {
+            for (const code of [
+                "PermanentRedirect",
+                "AuthorizationHeaderMalformed",
+                "IllegalLocationConstraintException",
+            ]) {
+                const error = `operation error S3: PutObject, api error ${code}: no`;
+                assert.equal(await report(error), `set s3.region to the region of the bucket: ${error}`);
             }
         });
 

@@ -173,7 +173,7 @@ describe("the policy pack", () => {
         }
     });
 
-    it("accepts Pulumi.production.yaml once it names a bucket, with only the affinity warning", async () => {
+    it("accepts Pulumi.production.yaml once it names a bucket and its region, with only the affinity warning", async () => {
         const text = fs.readFileSync(path.join(__dirname, "../../../Pulumi.production.yaml"), "utf8");
         const asText = (value: unknown) => (typeof value === "object" ? JSON.stringify(value) : String(value));
         const registered = mockEngine({}, false, "production");
@@ -187,7 +187,9 @@ describe("the policy pack", () => {
             return args;
         };
         assert.throws(() => new EtcdCluster("unedited", argsIn(text)), /backup\.s3\.bucket/);
-        const args = argsIn(text.replace('bucket: ""', "bucket: my-bucket"));
+        const withBucket = text.replace('bucket: ""', "bucket: my-bucket");
+        assert.throws(() => new EtcdCluster("no-region", argsIn(withBucket)), /backup\.s3\.region/);
+        const args = argsIn(withBucket.replace('region: ""', "region: us-west-2"));
         assert.deepEqual(Object.keys(args.clients!), ["app"]);
         assert.ok(Object.keys(args).length >= 8);
         const [warning, ...more] = warningsOf(args);

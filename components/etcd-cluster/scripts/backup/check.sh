@@ -39,7 +39,7 @@ main() {
     # The test file gets a directory of its own, in place of a cluster ID.
     facts_set cluster check
     printf '%s\n' "$POD_UID" >"$WORK_DIR/manifest.json"
-    if ! store_put "$WORK_DIR/manifest.json" "$POD_UID"; then
+    if ! put_test_file && ! put_test_file; then
         is_full_of_backups || fail_to_write
         event_emit Warning Unprotected "$DESTINATION is full. The next backup frees it, if backup.keep allows that. See docs/backups.md, 'The store is full'"
         return
@@ -53,6 +53,12 @@ main() {
     log "$DESTINATION can hold backups"
 }
 
+# put_test_file: uploads with a single PUT, as the archiver does. After a HEAD or a retry, rclone would follow a bucket to another region.
+put_test_file() {
+    store_rclone "$STORE_SECONDS" copyto --no-check-dest --s3-no-head --s3-no-head-object --retries=1 --low-level-retries=1 \
+        "$WORK_DIR/manifest.json" "$(store_directory)/$POD_UID" && store_flush "$POD_UID"
+}
+
 # is_full_of_backups: whether the write failed for lack of space in a store that holds backups of this cluster name. The new retention
 # settings may free the space, but not for the safety backup of a rollback, which deletes nothing.
 is_full_of_backups() {
@@ -64,12 +70,10 @@ fail_to() {
     step_fail store "cannot $1 $DESTINATION: $STORE_ERROR"
 }
 
-# fail_to_write: fails the step, and adds a reason where rclone gave none.
+# fail_to_write: fails the step, and says where to look after a timeout.
 fail_to_write() {
     case $STORE_ERROR in
-        # An upload to S3 begins with a HEAD request, whose refusal has no reason. A refused listing has one.
-        *HeadObject*api?error*) store_list >/dev/null || true ;;
-        'rclone timed out'*) STORE_ERROR="$STORE_ERROR. Check the endpoint, the proxy, and any firewall or NetworkPolicy on the way" ;;
+        *'timed out'* | *timeout*) STORE_ERROR="$STORE_ERROR. Check the endpoint, the proxy, and any firewall or NetworkPolicy on the way" ;;
     esac
     fail_to 'write to'
 }

@@ -31,16 +31,21 @@ store_open() {
     store_use_proxy
 }
 
-# store_secret KEYS...: prints the first of these entries that the store's Secret has, without line breaks; fails if it has none.
+# store_secret KEYS...: prints the first of these entries that the store's Secret has, without line breaks and quotes; fails if it has none.
 store_secret() {
     local key
     for key in "$@"; do
         if [ -s "$STORE_SECRET/$key" ]; then
-            tr -d '\r\n' <"$STORE_SECRET/$key"
+            tr -d '\r\n' <"$STORE_SECRET/$key" | store_unquote
             return
         fi
     done
     return 1
+}
+
+# store_unquote: removes a pair of quotes around its input, which kubectl keeps from an env file. No credential has its own.
+store_unquote() {
+    sed -e 's/^"\(.*\)"$/\1/' -e "s/^'\(.*\)'\$/\1/"
 }
 
 # store_use_identity KEYS: lets the cloud's SDK find the ServiceAccount's identity, or fails the step because KEYS are missing.
@@ -90,7 +95,7 @@ store_load_gcs_key() {
 # store_load_azure_keys: loads sas-url, which grants access to one container only, or else account-key.
 store_load_azure_keys() {
     if [ -e "$STORE_SECRET/sas-url" ]; then
-        RCLONE_CONFIG_STORE_SAS_URL=$(cat "$STORE_SECRET/sas-url")
+        RCLONE_CONFIG_STORE_SAS_URL=$(store_unquote <"$STORE_SECRET/sas-url")
         # rclone would log a malformed URL, token included.
         case $RCLONE_CONFIG_STORE_SAS_URL in
             *[[:cntrl:][:space:]]*) step_fail store "sas-url in the store's Secret contains a space or a line break" ;;
@@ -129,6 +134,7 @@ store_error() {
         *'signed by unknown authority'* | *--ca-cert*)
             printf '%s: ' "the store's Secret needs the key ca.crt, with the PEM certificate of the CA of the store or its proxy"
             ;;
+        *PermanentRedirect* | *AuthorizationHeaderMalformed* | *IllegalLocationConstraint*) printf '%s: ' 'set s3.region to the region of the bucket' ;;
     esac
     printf '%s' "${text:-rclone gave no reason}"
 }
