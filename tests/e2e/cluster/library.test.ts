@@ -154,7 +154,7 @@ describe("a program that uses the component", () => {
 
         stack.program = program(critical);
         const text = shown(await refusedUp(stack));
-        assert.ok(text.includes(`not changed: Kubernetes would not create their new pods: ${SCOPES_REFUSAL}`), text);
+        assert.ok(text.includes(`no member was stopped: Kubernetes refuses the members' pod: ${SCOPES_REFUSAL}`), text);
         assert.equal(await get(`statefulset/${NAME}`, ".spec.template"), template);
 
         const evicted = await get(`pod/${NAME}-0`, ".metadata.uid");
