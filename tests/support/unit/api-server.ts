@@ -9,6 +9,7 @@ export interface Request {
     /** Method and URL, such as "GET /api/v1/namespaces/apps". */
     line: string;
     body: unknown;
+    accept?: string;
 }
 
 /** An object with a `code` is sent as a failure Status. */
@@ -28,7 +29,8 @@ export class ApiServerStub {
     private readonly server = http.createServer((request, response) => {
         void text(request).then((body) => {
             const line = `${request.method} ${decodeURIComponent(request.url!)}`;
-            this.requests.push({ line, body: body === "" ? undefined : JSON.parse(body) });
+            const { accept } = request.headers;
+            this.requests.push({ line, body: body === "" ? undefined : JSON.parse(body), accept });
             const answer: { code?: number } = this.answer(this.requests.at(-1)!);
             response.writeHead(answer.code ?? 200, { "Content-Type": "application/json" });
             response.end(JSON.stringify(answer));

@@ -104,6 +104,14 @@ describe("a new stack", () => {
         }
     });
 
+    it("never asks for a Secret's data", async () => {
+        await create({ backup }, true);
+        assert.match(
+            server.requests.find(({ line }) => line.includes("/secrets/"))!.accept!,
+            /^[^,]*;as=PartialObjectMetadata;[^,]*$/,
+        );
+    });
+
     it("names only the kinds that an installed API group lacks", async () => {
         const resources = [{ name: "prometheusrules" }];
         server.answer = (request) => (request.line.includes("coreos") ? { resources } : bare(request));
