@@ -22,7 +22,8 @@ function questionsAbout(view: View): Questions {
     return {
         dryRun: (pod) => tryCreate(cluster, pod),
         listQuotas: () => cluster.list("resourcequotas"),
-        read: (kind, name) => cluster.get(kind.toLowerCase(), name),
+        isMissing: async (kind, name) => (await cluster.get(kind.toLowerCase(), name)) === undefined,
+        readSecret: (name) => cluster.get("secret", name),
         async listEtcdUsers() {
             const [member] = membersToUse(view);
             return member ? (await cluster.etcdctl(member.name, ["user", "list"])).split("\n") : [];

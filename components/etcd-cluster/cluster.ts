@@ -58,7 +58,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
     public readonly endpoints!: pulumi.Output<string[]>;
     /**
      * PEM bundle of the CAs that clients should trust, with `tls: generated`. Undefined in the other modes, because the
-     * program does not read a Secret that holds someone else's private key.
+     * stack's state holds nothing from a Secret with someone else's private key.
      */
     public readonly caCert!: pulumi.Output<string | undefined>;
     /**

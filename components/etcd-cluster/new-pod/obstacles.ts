@@ -14,8 +14,9 @@ export interface Questions {
     /** Why Kubernetes would not create the pod. Empty if it would. */
     dryRun(pod: V1Pod): Promise<string>;
     listQuotas(): Promise<V1ResourceQuota[]>;
-    /** Undefined if the object does not exist. */
-    read(kind: "Secret" | "ConfigMap", name: string): Promise<Pick<V1Secret, "data"> | undefined>;
+    isMissing(kind: "Secret" | "ConfigMap", name: string): Promise<boolean>;
+    /** Only for the members' certificates. */
+    readSecret(name: string): Promise<V1Secret | undefined>;
     listEtcdUsers(): Promise<string[]>;
 }
 
@@ -73,7 +74,7 @@ async function findShortfall(
     return cause === undefined ? undefined : { kind: "admission", cause, remedy, manual: REFUSED_POD };
 }
 
-type Mounted = Parameters<Questions["read"]>;
+type Mounted = Parameters<Questions["isMissing"]>;
 
 /** The objects without which the kubelet does not start the pod. */
 function mountedBy({ spec }: V1StatefulSet): Mounted[] {
@@ -88,7 +89,7 @@ function mountedBy({ spec }: V1StatefulSet): Mounted[] {
 }
 
 async function findMissing(questions: Questions, ...[kind, name]: Mounted): Promise<Obstacle | undefined> {
-    if (await questions.read(kind, name)) {
+    if (!(await questions.isMissing(kind, name))) {
         return undefined;
     }
     return {
@@ -104,11 +105,11 @@ async function findBadCertificate(questions: Questions, set: V1StatefulSet): Pro
         set.spec!.template.spec!.volumes?.find(({ name }) => name === volume)?.secret?.secretName;
     const secret = secretOf("tls");
     const otherSecret = secretOf("other-tls");
-    const own = secret === undefined ? undefined : await questions.read("Secret", secret);
+    const own = secret === undefined ? undefined : await questions.readSecret(secret);
     if (!own) {
         return undefined;
     }
-    const other = otherSecret === undefined ? undefined : await questions.read("Secret", otherSecret);
+    const other = otherSecret === undefined ? undefined : await questions.readSecret(otherSecret);
     const certificate = fileOf(own, "tls.crt");
     const cas = fileOf(own, "ca.crt") + fileOf(other, "ca.crt");
     const defect = findCertificateDefect({ certificate, key: fileOf(own, "tls.key"), cas }, demandsOf(set));
@@ -129,7 +130,7 @@ async function findBadCertificate(questions: Questions, set: V1StatefulSet): Pro
     return undefined;
 }
 
-const fileOf = (secret: Pick<V1Secret, "data"> | undefined, key: string): string =>
+const fileOf = (secret: V1Secret | undefined, key: string): string =>
     Buffer.from(secret?.data?.[key] ?? "", "base64").toString();
 
 function variableOf({ spec }: V1StatefulSet, variable: string): string | undefined {

@@ -256,6 +256,18 @@ describe("the preflight checks", () => {
                 await (await register("StatefulSet", { ...OWN, tlsClientAuth: false })).run();
             });
 
+            it("ask for the data of no other Secret", async () => {
+                await supply({});
+                await update({ ...OWN, rootPasswordSecret: "password" });
+                const secrets = server.requests.filter(({ line }) => line.includes("/secrets/"));
+                const whole = secrets.filter(({ accept }) => !accept!.includes("as=PartialObjectMetadata"));
+                assert.ok(secrets.some(({ line }) => line.endsWith("/password")));
+                assert.deepEqual(
+                    whole.map(({ line }) => line.split("/").at(-1)),
+                    ["own"],
+                );
+            });
+
             it("warn in a preview of a defect, unless the update itself issues the certificate", async () => {
                 await supply({ usages: ["server_auth"] });
                 const preview = (args: EtcdClusterArgs) =>

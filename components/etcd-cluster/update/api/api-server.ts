@@ -88,6 +88,13 @@ export async function membersOf(core: CoreV1Api, namespace: string, name: string
     return (await core.listNamespacedPod({ namespace, labelSelector: selectorOf(name) })).items;
 }
 
+/** The API server leaves out the data, because the program must never see a user's password or the store's keys. */
+export async function readSecretMetadata(core: CoreV1Api, namespace: string, name: string): Promise<unknown> {
+    const { setHeaderOptions } = await loadClientLibrary();
+    const metadataOnly = setHeaderOptions("Accept", "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1");
+    return core.readNamespacedSecret({ name, namespace }, metadataOnly);
+}
+
 export async function listJobPods({ core }: ApiServer, { metadata }: V1Job): Promise<V1Pod[]> {
     const labelSelector = `controller-uid=${metadata!.uid}`;
     return (await core.listNamespacedPod({ namespace: metadata!.namespace!, labelSelector })).items;

@@ -9,7 +9,7 @@ import { findObstacles, type Obstacle, type Questions } from "../../new-pod/obst
 import type { Context } from "../../resources/shared/context";
 import { poll } from "../../util/poll";
 import { redacted } from "../../util/redact";
-import { membersOf, rejectionOf, tryRequest, type ApiServer } from "../api/api-server";
+import { membersOf, readSecretMetadata, rejectionOf, tryRequest, type ApiServer } from "../api/api-server";
 
 /** How long to wait for a PriorityClass, quota or Secret that the same program creates without a dependency. */
 const WAIT_SECONDS = 10;
@@ -92,13 +92,14 @@ function questionsTo({ core }: ApiServer, { metadata }: V1StatefulSet): Question
         dryRun: async (body) =>
             (await rejectionOf(core.createNamespacedPod({ namespace, body, dryRun: "All" })))?.message ?? "",
         listQuotas: async () => (await core.listNamespacedResourceQuota({ namespace })).items,
-        async read(kind, name) {
+        async isMissing(kind, name) {
             const request =
                 kind === "Secret"
-                    ? core.readNamespacedSecret({ namespace, name })
+                    ? readSecretMetadata(core, namespace, name)
                     : core.readNamespacedConfigMap({ namespace, name });
-            return (await rejectionOf(request))?.reason === "NotFound" ? undefined : request;
+            return (await rejectionOf(request))?.reason === "NotFound";
         },
+        readSecret: (name) => core.readNamespacedSecret({ namespace, name }),
         // The program cannot ask etcd, and the users of `clients` have random names.
         listEtcdUsers: async () => [],
     };

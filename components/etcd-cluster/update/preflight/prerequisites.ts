@@ -5,8 +5,7 @@
 import { CERT_MANAGER_GROUP, parseIssuer } from "../../settings/formats/tls-issuer";
 import type { EtcdClusterArgs } from "../../settings/types";
 import type { EtcdRecoverStore } from "../../settings/types/backup";
-import { rejectionOf, tryRequest, type ApiServer } from "../api/api-server";
-import { loadClientLibrary } from "../api/client-library";
+import { readSecretMetadata, rejectionOf, tryRequest, type ApiServer } from "../api/api-server";
 import { kubectlFor } from "../api/commands";
 
 export interface Prerequisite {
@@ -23,9 +22,6 @@ export interface Prerequisite {
 
 /** Reads an object by its name. */
 type Read = (name: string) => Promise<unknown>;
-
-/** Makes the API server leave out a Secret's data, which the program must never see. */
-const METADATA_ONLY = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
 
 /** `namespace` is the cluster's, if it is known. A name in `args` that is still an Output is left out. */
 export function listPrerequisites(api: ApiServer, args: EtcdClusterArgs, namespace?: string): Prerequisite[] {
@@ -78,10 +74,7 @@ function namespaces(api: ApiServer, { namespace, clients = {} }: EtcdClusterArgs
 
 function namespacedObjects({ core }: ApiServer, args: EtcdClusterArgs, namespace: string): Prerequisite[] {
     const advice = `Create it in namespace ${namespace}.`;
-    const secret = objectOfKind("Secret", advice, async (name) => {
-        const { setHeaderOptions } = await loadClientLibrary();
-        return core.readNamespacedSecret({ name, namespace }, setHeaderOptions("Accept", METADATA_ONLY));
-    });
+    const secret = objectOfKind("Secret", advice, (name) => readSecretMetadata(core, namespace, name));
     const pvc = objectOfKind("PersistentVolumeClaim", advice, (name) =>
         core.readNamespacedPersistentVolumeClaim({ name, namespace }),
     );
