@@ -10,14 +10,16 @@ import * as path from "path";
 import { withLock } from "../support/lock";
 import { cacheDirectory } from "../support/paths";
 import { say } from "../support/progress";
-import { must } from "../support/run";
+import { collect, must } from "../support/run";
 import { fill } from "./build";
-import { fetchChecked } from "./download";
 import { find, programsUnavailable, systemTools } from "./packages";
 import { BUSYBOX } from "./pins";
-import { BUSYBOX_SOURCE } from "./releases";
 
 const BUILD_TOOLS = ["musl-gcc", "make", "bzip2"];
+
+/** The unmodified release, in a package mirror of Debian or Ubuntu. It need not be that of this machine's own release. */
+const SOURCE = `pool/main/b/busybox/busybox_${BUSYBOX}.orig.tar.bz2`;
+const SOURCE_SHA256 = "3311dff32e746499f4df0d5df04d7eb396382d7e108bb9250e7b519b837043a4";
 
 /** How the image's configuration differs from busybox's default. */
 const OPTIONS: Record<string, string> = {
@@ -35,6 +37,8 @@ const OPTIONS: Record<string, string> = {
     ...(process.arch !== "x64" && { SHA1_HWACCEL: "n" }),
 };
 
+const OWN_BUSYBOX = `Put /bin/busybox of the image busybox:${BUSYBOX}-musl first on PATH.`;
+
 let reported: string | undefined;
 
 /** Returns the path of busybox, and prints it once. It is built unless PATH has a suitable one. */
@@ -49,7 +53,10 @@ export async function resolveBusybox(): Promise<{ busybox: string }> {
 
 /** Says why there can be no busybox, or returns undefined. */
 export function busyboxUnavailable(): string | undefined {
-    return findOnPath() || fs.existsSync(directory()) ? undefined : programsUnavailable(BUILD_TOOLS);
+    if (findOnPath() || fs.existsSync(directory())) {
+        return undefined;
+    }
+    return find("apt-get") ? programsUnavailable(BUILD_TOOLS) : `it cannot build busybox without apt. ${OWN_BUSYBOX}`;
 }
 
 /** Pods have no shared libraries, and glibc resolves names differently. */
@@ -66,6 +73,9 @@ const directory = (): string => cacheDirectory("tools", `busybox-${BUSYBOX}`);
 async function install(): Promise<string> {
     await withLock(directory(), "busybox", async () => {
         if (!fs.existsSync(directory())) {
+            if (!find("apt-get")) {
+                throw new Error(`busybox cannot be built without apt. ${OWN_BUSYBOX}`);
+            }
             await systemTools(BUILD_TOOLS);
             await fill(directory(), `building busybox ${BUSYBOX} with musl`, build);
         }
@@ -76,7 +86,7 @@ async function install(): Promise<string> {
 async function build(work: string): Promise<void> {
     const cwd = path.join(work, "source");
     fs.mkdirSync(cwd);
-    fs.writeFileSync(path.join(cwd, "source.tar.bz2"), await fetchChecked(BUSYBOX_SOURCE));
+    await downloadSource(path.join(cwd, "source.tar.bz2"));
     await must(["tar", "--extract", "--strip-components=1", "--file", "source.tar.bz2"], { cwd });
     await must(["make", "defconfig"], { cwd });
     configure(path.join(cwd, ".config"));
@@ -84,6 +94,18 @@ async function build(work: string): Promise<void> {
     await must(["make", "CC=musl-gcc", `--jobs=${os.availableParallelism()}`, "busybox"], { cwd });
     fs.renameSync(path.join(cwd, "busybox"), path.join(work, "busybox"));
     fs.rmSync(cwd, { recursive: true });
+}
+
+async function downloadSource(file: string): Promise<void> {
+    const targets = ["indextargets", "--no-release-info", "--format", "$(REPO_URI)", "Component: main"];
+    const mirrors = new Set((await must(["apt-get", ...targets])).trim().split("\n"));
+    for (const mirror of mirrors) {
+        const download = ["download-file", `${mirror}${SOURCE}`, file, `SHA256:${SOURCE_SHA256}`];
+        if ((await collect(["/usr/lib/apt/apt-helper", ...download])).status === 0) {
+            return;
+        }
+    }
+    throw new Error(`none of this machine's package mirrors serves ${SOURCE}. ${OWN_BUSYBOX}`);
 }
 
 function configure(file: string): void {

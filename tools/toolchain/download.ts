@@ -75,15 +75,6 @@ export async function download(archives: Archive[], programs: string[], director
     }
 }
 
-/** Returns the content of an archive that has no other source. Throws if it cannot be fetched or its checksum is wrong. */
-export async function fetchChecked(archive: Archive): Promise<Buffer> {
-    const { content, checksums } = await fetchArchive(archive, () => undefined).catch((error: Error) => {
-        throw new Error(`${explainFailure(archive.url, error)}\n  ${RETRY}`);
-    });
-    verify(content, checksums, path.posix.basename(archive.url));
-    return content;
-}
-
 async function fetchArchive(archive: Archive, report: Report): Promise<{ content: Buffer; checksums: string }> {
     const checksums = "sha256" in archive ? archive.sha256 : await (await request(archive.checksums)).text();
     const response = await request(archive.url);

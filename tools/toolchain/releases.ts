@@ -2,19 +2,7 @@
 import * as fs from "fs";
 
 import type { Archive } from "./download";
-import {
-    ACTIONLINT,
-    BUSYBOX,
-    COREDNS,
-    ETCD,
-    KIND,
-    KUBECTL,
-    KUBERNETES,
-    PROMTOOL,
-    PULUMI,
-    RCLONE,
-    SHELLCHECK,
-} from "./pins";
+import { ACTIONLINT, COREDNS, ETCD, KIND, KUBECTL, KUBERNETES, PROMTOOL, PULUMI, RCLONE, SHELLCHECK } from "./pins";
 
 const GO_ARCH = process.arch === "x64" ? "amd64" : process.arch;
 const OS = process.platform;
@@ -60,12 +48,6 @@ function shellcheck(): Archive[] {
     const sha256 = SHELLCHECK_SHA256[machine];
     return sha256 ? [{ url, sha256 }] : [];
 }
-
-/** Debian's copy of the release, unmodified. */
-export const BUSYBOX_SOURCE: Archive = {
-    url: `https://deb.debian.org/debian/pool/main/b/busybox/busybox_${BUSYBOX}.orig.tar.bz2`,
-    sha256: "3311dff32e746499f4df0d5df04d7eb396382d7e108bb9250e7b519b837043a4",
-};
 
 const kind = `kind-${OS}-${GO_ARCH}`;
 const etcd = forLinux(onGitHub("etcd-io/etcd", ETCD), `etcd-v${ETCD}-linux-${GO_ARCH}.tar.gz`, "SHA256SUMS");

@@ -35,8 +35,8 @@ describe("the busybox of the tests", () => {
         });
     }
 
-    it("names the packages to build it where they cannot be installed", async () => {
-        assert.match(busyboxUnavailable()!, /musl-tools/);
-        await assert.rejects(resolveBusybox(), /musl-tools/);
+    it("is asked for on a distribution without apt", async () => {
+        assert.match(busyboxUnavailable()!, /-musl first on PATH/);
+        await assert.rejects(resolveBusybox(), /-musl first on PATH/);
     });
 });
