@@ -11,6 +11,12 @@ mount -t tmpfs -o mode=0755 log /var/log
 mkdir -p /run/cni /run/lock /var/lib/cni
 mount --bind /run/cni /var/lib/cni
 
+# The kubelet changes these settings, which belong to the whole machine: any kernel oops would then reboot it. So it gets copies.
+for setting in kernel/panic kernel/panic_on_oops kernel/keys/root_maxkeys kernel/keys/root_maxbytes vm/overcommit_memory vm/panic_on_oom; do
+    cat "/proc/sys/$setting" >"/run/${setting##*/}"
+    mount --bind "/run/${setting##*/}" "/proc/sys/$setting"
+done
+
 # Not every kernel has dummy links. A bridge without ports can hold the node's address too.
 ip link set lo up
 ip link add eth0 type bridge
