@@ -71,8 +71,9 @@ describe("a stack of format 8 that is stuck with an unsaved safety copy", () => 
 
     it("gets out as the update prints if the config keys have requested the rollback", () =>
         withFormat8({}, async (stack, _old, name) => {
-            const id = await stack.kubectl("get", "configmap", `${stack.name}-formation`, "-o=jsonpath={.data.formed}");
-            await stack.configureAll({ recoverSnapshot: `backup:${name}`, confirmRollback: `${name}@${id}` });
+            await stack.configure({ recoverSnapshot: `backup:${name}` });
+            const [, confirmRollback] = /'pulumi config set confirmRollback (\S+)'/.exec((await stack.up()).text)!;
+            await stack.configure({ confirmRollback });
             assert.match((await stack.up()).text, /no safety backup: .*dd: number 0/);
 
             upgrade(stack);
