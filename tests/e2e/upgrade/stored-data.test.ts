@@ -73,7 +73,7 @@ describe("a stack of format 8 that is stuck with an unsaved safety copy", () => 
         withFormat8({}, async (stack, _old, name) => {
             await stack.configure({ recoverSnapshot: `backup:${name}` });
             const [, confirmRollback] = /'pulumi config set confirmRollback (\S+)'/.exec((await stack.up()).text)!;
-            await stack.configure({ confirmRollback });
+            await stack.configure({ confirmRollback: confirmRollback! });
             assert.match((await stack.up()).text, /no safety backup: .*dd: number 0/);
 
             upgrade(stack);

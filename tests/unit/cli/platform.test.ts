@@ -23,7 +23,7 @@ const clusterOf = (answer: (words: string) => Outcome): Cluster =>
     new Cluster("db", "infra", { run: async (args) => answer(args.join(" ")) } as Kubectl);
 
 /** Runs a command with `-o json`, and returns its exit code and its document. */
-async function outputOf(command: typeof status, cluster: Cluster): Promise<[number, any]> {
+async function outputOf(command: typeof status, cluster: Cluster) {
     const { write } = process.stdout;
     let text = "";
     Object.assign(process.stdout, { write: (part: string) => (text += part) });
