@@ -11,9 +11,12 @@ const TRANSIENT =
 export const isFinalRefusal = (text: string): boolean =>
     !TRANSIENT.test(text) && /is forbidden|denied (the )?request|is invalid|insufficient quota/.test(text);
 
-/** Whether the Job has never had a pod, so that a refusal in its events still holds. */
+/** Whether the Job has never had a pod, so that a refusal in its events still holds. A resumed Job keeps its condition Suspended. */
 export const hasNoPod = ({ status = {} }: V1Job): boolean =>
-    !status.active && !status.succeeded && !status.failed && !(status.conditions ?? []).length;
+    !status.active &&
+    !status.succeeded &&
+    !status.failed &&
+    (status.conditions ?? []).every(({ type }) => type === "Suspended");
 
 /** These refusals concern the user who asks, not the pod. */
 const NO_PERMISSION = /cannot create resource|cannot set an ownerRef/;

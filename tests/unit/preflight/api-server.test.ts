@@ -31,6 +31,7 @@ describe("a Job whose pod is refused", () => {
 
     it("is a Job that never had a pod and has not finished", () => {
         assert.ok(hasNoPod({ status: { startTime: new Date() } }));
+        assert.ok(hasNoPod({ status: { conditions: [{ type: "Suspended", status: "False" }] } }));
         for (const status of [{ active: 1 }, { failed: 1 }, { succeeded: 1 }]) {
             assert.ok(!hasNoPod({ status }));
         }
