@@ -6,14 +6,14 @@ import { scriptNames } from "../../../tools/support/scripts";
 
 /** These programs only read or print. Their output goes to a variable, or to a file that takes effect through `mv`. */
 export const HARMLESS = new Set(
-    "[ awk base64 cat cut date df dirname du echo free grep head hexdump id ls md5sum mktemp pidof printf sed seq sha1sum sha256sum sleep sort stat tail test tr true wc xxd".split(
+    "[ awk base64 cat cut date df dirname du echo free grep head hexdump id ls md5sum mktemp pidof printf sed seq sha1sum sha256sum sleep sort stat sum tail test tr true wc xxd".split(
         " ",
     ),
 );
 
 /** Programs with side effects. shim.sh wraps each one, either directly or through `timeout`. */
 export const POINTS = new Set(
-    "etcd etcdctl etcdutl find kill kubectl mkdir mkfifo mv nc rm sync timeout wget".split(" "),
+    "etcd etcdctl etcdutl find fsync kill kubectl mkdir mkfifo mv nc rm sync timeout wget".split(" "),
 );
 
 const POSITION = String.raw`(?:^|[;&|({!]|\b(?:then|do|else|if|while|until|timeout \S+)\s)\s*(?:\w+=\S*\s+)*`;

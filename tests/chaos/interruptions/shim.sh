@@ -123,6 +123,7 @@ name_patch() {
 mv() { name_paths mv "$@"; effect mv "$@"; }
 rm() { name_paths rm "$@"; effect rm "$@"; }
 sync() { name_paths sync "$@"; effect sync "$@"; }
+fsync() { name_paths fsync "$@"; effect fsync "$@"; }
 mkdir() { name_paths mkdir "$@"; effect mkdir "$@"; }
 mkfifo() { name_paths mkfifo "$@"; effect mkfifo "$@"; }
 
