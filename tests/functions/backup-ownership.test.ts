@@ -49,7 +49,7 @@ for (const [script, outcome] of [
                 event_emit() { :; }
                 kube() { if [ "$1" = get ]; then echo ${isSuspended}; else echo "$*" >&3; ${kube}; fi; }
                 delete_abandoned() { :; }
-                store_put() { echo writes; exit; }
+                put_test_file() { echo writes; exit; }
                 ${COPY}`);
             return [status, ...out, shell.file("verdict")].filter((each) => each !== undefined);
         }

@@ -118,7 +118,8 @@ describe("a member that could not return", () => {
         const service = `${stack.name}.${stack.namespace}.svc`;
         await renew({ dnsNames: [service, `*.${service}.cluster.local`, `${service}.cluster.local`, "localhost"] });
         await cliOk(stack, "restart --yes");
-        await diagnosed(stack, undefined);
+        // The test's CA lasts one day. A defect would come before this finding.
+        await diagnosed(stack, "certificate-expires");
         await cliOk(stack, "connect -- etcdctl get x");
     });
 });
