@@ -46,6 +46,7 @@ config:
     schedule: "0 * * * *"
     s3:
       bucket: ""
+      # For a store other than AWS, add its endpoint, and delete the region unless that store needs one.
       region: ""
       secret: etcd-store
   # Returns unused database pages to the volumes. Choose a minute without a backup.

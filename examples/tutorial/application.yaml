@@ -11,7 +11,7 @@ spec:
     seccompProfile: { type: RuntimeDefault }
   containers:
     - name: orders
-      image: gcr.io/etcd-development/etcd:v3.6.18
+      image: gcr.io/etcd-development/etcd:v3.7.5
       command: [etcdctl, watch, --prefix, /orders/]
       env:
         - name: ETCDCTL_ENDPOINTS

@@ -23,7 +23,7 @@ export function addRestore(program: Command): void {
         .argument("[source]")
         .option(
             "--to <point>",
-            "instead of a source, an exact point: latest, a time with its zone, a duration before now such as 10m, a revision, or a name from backup list",
+            "instead of a source, an exact point: a time with its zone, a duration before now such as 10m, a revision, a name from backup list, or after a loss: latest",
         )
         .option(
             "--prefix <prefix>",
