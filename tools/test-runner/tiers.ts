@@ -343,5 +343,6 @@ async function wholeMatrix(grep: string | undefined): Promise<Extras> {
 /** The whole fault matrix when run by name; otherwise its core. */
 export const faults = onCluster("faults", {
     nodes: 3,
+    tools: [otherEtcd("3.6")],
     extras: async ({ grep, byName }) => (byName ? wholeMatrix(grep) : {}),
 });

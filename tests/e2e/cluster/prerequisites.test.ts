@@ -2,10 +2,12 @@
 import assert from "node:assert/strict";
 
 import { Bucket } from "../../support/bucket";
+import { cliOk } from "../../support/e2e/cli";
 import { define, PROMETHEUS_TYPES, undefine } from "../../support/e2e/definitions";
 import { kubectl } from "../../support/e2e/kubectl";
 import { changed, EtcdStack, type Outcome } from "../../support/e2e/stack";
 import { makeClusterAdmin } from "../../support/e2e/team";
+import { runPrinted } from "../../support/runbook";
 
 /** The settings that the one diagnostic of that severity names. */
 function settingsIn({ told }: Outcome, severity: string): string[] {
@@ -68,5 +70,18 @@ describe("missing prerequisites", () => {
         const repair = await stack.upped();
         assert.deepEqual(settingsIn(repair, "warning"), ["clients.app.namespace", "monitoring", "monitoring"]);
         assert.notEqual(await uid(), before);
+    });
+
+    it("do not block the restore that a new stack's refusal prints", async () => {
+        await cliOk(stack, "etcdctl -- put k kept");
+        await cliOk(stack, "backup now");
+        await EtcdStack.with({ replicas: 1, backup: { ...bucket.backup } }, async (lost) => {
+            await Promise.all([bucket.giveKeysTo(lost.namespace), makeClusterAdmin(lost.namespace)]);
+            await lost.configureAll({ clients: { app: { namespace: apps, access: [{ prefix: "/app/" }] } } });
+            const { text } = await lost.up();
+            const [restore] = /pulumi config set recoverSnapshot \S+ && pulumi up/.exec(text) ?? assert.fail(text);
+            await assert.rejects(runPrinted(lost, restore), /not found/);
+            assert.equal(await cliOk(lost, "etcdctl -- get k --print-value-only"), "kept\n");
+        });
     });
 });
