@@ -234,7 +234,7 @@ describe("EtcdCluster", () => {
         const [component] = of("EtcdCluster");
         assert.match(
             component!.beforeCreate.join(),
-            /^etcd-kubernetes-cluster(-\d+)?,etcd-new(-\d+)?,etcd-owner(-\d+)?,etcd-kept-volumes(-\d+)?,etcd-namespace(-\d+)?$/,
+            /^etcd-kubernetes-cluster(-\d+)?,etcd-new(-\d+)?,etcd-owner(-\d+)?,etcd-kept-volumes(-\d+)?,etcd-new-stack(-\d+)?$/,
         );
         assert.match(
             component!.beforeUpdate.join(),
@@ -360,7 +360,7 @@ describe("EtcdCluster's arguments", () => {
         const { options } = shown.find(({ type }) => type === "etcd:index:EtcdCluster")!;
         assert.match(
             options.beforeCreate.join(),
-            /^etcd-problems(-\d+)?,etcd-kubernetes-cluster(-\d+)?,etcd-new(-\d+)?,etcd-owner(-\d+)?,etcd-kept-volumes(-\d+)?,etcd-namespace(-\d+)?$/,
+            /^etcd-problems(-\d+)?,etcd-kubernetes-cluster(-\d+)?,etcd-new(-\d+)?,etcd-owner(-\d+)?,etcd-kept-volumes(-\d+)?,etcd-new-stack(-\d+)?$/,
         );
         assert.match(
             options.beforeUpdate.join(),

@@ -66,10 +66,9 @@ describe("a client's Secret", () => {
         const { annotations, ignored, write } = await plan(LIVE, NEW);
         assert.deepEqual([annotations, ignored], [{ [COUNTER]: "1" }, ["data"]]);
         await write();
-        assert.deepEqual(server.requests.at(-1), {
-            line: "PATCH /api/v1/namespaces/apps/secrets/db-client-app?fieldManager=etcd-cluster",
-            body: [{ op: "add", path: "/data", value: NEW }],
-        });
+        const { line, body } = server.requests.at(-1)!;
+        assert.equal(line, "PATCH /api/v1/namespaces/apps/secrets/db-client-app?fieldManager=etcd-cluster");
+        assert.deepEqual(body, [{ op: "add", path: "/data", value: NEW }]);
     });
 
     it("fails the update if its data cannot be written, or is unknown", async () => {
