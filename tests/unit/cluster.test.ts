@@ -186,7 +186,6 @@ describe("EtcdCluster", () => {
             storageSize: "1Gi",
             storageSelector: { a: "b" },
             version: "default",
-            defaultVersion: "3.7.x",
             tls: "generated",
             clusterDomain: "cluster.local",
             marker: "without data of Pulumi",

@@ -62,7 +62,7 @@ describe("a stack without version", () => {
                 await stack.upped();
                 await assertRuns(stack, ETCD);
                 await stack.unset("version");
-                await assertRefused(stack, /to 3\.6\.x: this is a downgrade/);
+                await assertRefused(stack, /version cannot be unset: the stack would go from 3\.7/);
 
                 const [withoutBackup, withBackup] = runbook("Downgrade etcd");
                 await assert.rejects(

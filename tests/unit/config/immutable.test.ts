@@ -58,7 +58,6 @@ describe("immutable inputs", () => {
             storageSize: "1Gi",
             storageSelector: {},
             version: "default",
-            defaultVersion: "3.7.x",
             marker: "without data of Pulumi",
             claims: "of the claim template is remembered",
             format: 6,

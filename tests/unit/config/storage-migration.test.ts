@@ -48,7 +48,6 @@ describe("the guard on storage changes", () => {
         ["a patch with a new migration", { ...SLOW, ...RUNNING }, confirmed({ ...FAST, ...PATCH }), VERSION, VERSION],
         ["a patch of the default with a new migration", SLOW, confirmed({ ...FAST, ...PATCH }), VERSION, undefined],
         ["a migration that sets the running version", SLOW, confirmed({ ...FAST, ...RUNNING })],
-        ["a migration that leaves the version to the default", { ...SLOW, ...RUNNING }, confirmed(FAST)],
         ["a downgrade with the way back", confirmed(FAST), confirmed({ ...SLOW, ...DOWNGRADE }), VERSION, VERSION],
         ["an upgrade with the same confirmation", confirmed(FAST), confirmed({ ...FAST, ...PATCH })],
     ];

@@ -6,9 +6,9 @@ import { VERSION_GUARD } from "../../../components/etcd-cluster/update/guards/ve
 
 type Versions = Record<string, unknown>;
 
-const versionRefusals = ({ running, attempted, desired, allowDowngrade, allowedDowngrade, defaultVersion }: Versions) =>
+const versionRefusals = ({ running, attempted, desired, allowDowngrade, allowedDowngrade }: Versions) =>
     VERSION_GUARD.refusals({
-        before: { version: attempted, allowDowngrade: allowedDowngrade, defaultVersion },
+        before: { version: attempted, allowDowngrade: allowedDowngrade },
         after: { version: desired, allowDowngrade },
         outputs: { version: running },
         succeeded: running !== undefined,
@@ -73,16 +73,21 @@ describe("a change of version", () => {
         assert.match(versionRefusals(failed("3.6.16", "3.4.42")).join(), /the last pulumi up failed/);
     });
 
-    it("is judged by the stack's own default if version is not set", () => {
-        const { version: unset, defaultVersion } = VERSION_GUARD.record!(resolve({}), {});
-        const onFormat8 = (versions: Versions) => versionRefusals({ desired: unset, ...versions }).join();
-        const onNewStack = (versions: Versions) => onFormat8({ defaultVersion, ...versions });
-        assert.equal(onFormat8({ running: "3.6.18", attempted: "3.6.x" }), "");
-        assert.equal(onFormat8({ running: "3.5.37", attempted: "3.5.37" }), "");
-        assert.match(onFormat8({ running: "3.7.5", attempted: "3.7.5" }), /to 3\.6\.x: this is a downgrade/);
-        assert.match(onFormat8({ attempted: unset, desired: "3.7.5" }), /the last pulumi up failed/);
-        assert.equal(onNewStack({ running: "3.7.5", attempted: "3.7.5" }), "");
-        assert.match(onNewStack({ running: "3.5.37", attempted: "3.5.37" }), /one minor version at a time/);
+    it("to the stack's default is allowed only if that is safe for a default of any release", () => {
+        const { version: unset } = VERSION_GUARD.record!(resolve({}), {});
+        const from = (running?: string, attempted: unknown = running) =>
+            versionRefusals({ running, attempted, desired: unset }).join();
+        assert.deepEqual([from("3.6.18", "3.6.x"), from("3.7.5", unset), from("3.6.19")], ["", "", ""]);
+        assert.equal(from(undefined, "3.7.5"), "", "an unfinished upgrade can be reverted");
+        assert.match(from("3.7.5"), /cannot be unset.* Set version to 3\.7\.5/);
+        assert.match(from("3.5.37"), /cannot be unset/);
+    });
+
+    it("from the stack's default is judged by the version that runs", () => {
+        const { version: attempted } = VERSION_GUARD.record!(resolve({}), {});
+        assert.deepEqual(versionRefusals({ attempted, running: "3.6.18", desired: "3.7.5" }), []);
+        assert.match(versionRefusals({ attempted, running: "3.7.5", desired: "3.6.18" }).join(), /is a downgrade/);
+        assert.match(versionRefusals({ attempted, desired: "3.5.37" }).join(), /the last pulumi up failed/);
     });
 
     it("is left to etcd if the stack recorded no version", () => {

@@ -10,8 +10,6 @@ export type Hooks = Partial<
 export interface Extension {
     /** The hooks of the component itself. */
     hooks?: Hooks;
-    /** The component's inputs that keep their first value. */
-    ignoreChanges?: string[];
     /** Returns a child's new options. */
     forChild?(child: pulumi.ResourceTransformationArgs): pulumi.ResourceOptions;
     /** With `forChild`, returns the child's new inputs. */
@@ -40,6 +38,5 @@ export function extended(
                     : { props: inputsForChild?.(child) ?? child.props, opts: forChild(child) },
     );
     const transformations = [...(opts.transformations ?? []), ...own];
-    const ignoreChanges = [opts, ...extensions].flatMap((each) => each.ignoreChanges ?? []);
-    return extensions.reduce((all, { hooks }) => withHooks(all, hooks), { ...opts, transformations, ignoreChanges });
+    return extensions.reduce((all, { hooks }) => withHooks(all, hooks), { ...opts, transformations });
 }

@@ -26,7 +26,7 @@ import { rotationRefusals } from "./password-rotation";
 import { PASSWORD_GUARD } from "./password-source";
 import { STORAGE_GUARD } from "./storage";
 import { TLS_GUARD } from "./tls";
-import { DEFAULT_VERSION_INPUT, VERSION_GUARD } from "./version";
+import { VERSION_GUARD } from "./version";
 
 const GUARDS: Guard[] = [VERSION_GUARD, TLS_GUARD, STORAGE_GUARD, PASSWORD_GUARD];
 
@@ -109,8 +109,5 @@ export function refuseProblems(name: string): pulumi.ResourceHook {
 export function changeGuards(name: string, args: EtcdClusterArgs, context: () => Context): Extension {
     const frozen = refuseFrozenChanges(name, () => providerSettingsOf(context().parent));
     const validation = isUnresolved(args) ? [refuseProblems(name)] : [];
-    return {
-        hooks: { beforeCreate: validation, beforeUpdate: [...validation, frozen] },
-        ignoreChanges: [DEFAULT_VERSION_INPUT],
-    };
+    return { hooks: { beforeCreate: validation, beforeUpdate: [...validation, frozen] } };
 }

@@ -3,7 +3,7 @@
  * and from 3.6 on an explicit downgrade by one minor version. etcd refuses other changes too, but only after the first member has
  * restarted.
  */
-import { DEFAULT_IMAGES, FORMAT_8_IMAGES } from "../../settings/formats/default-images";
+import { DEFAULT_IMAGES, DEFAULT_VERSIONS } from "../../settings/formats/default-images";
 import { input, resolved } from "../../settings/options";
 import { usesDefaultVersion } from "../../settings/topics/images";
 import type { Change, Guard } from "./guard";
@@ -14,29 +14,29 @@ const DOWNGRADES_FROM = "3.6.0";
 /** The recorded `version` of a stack that sets none. */
 const DEFAULT = "default";
 
-/**
- * The hook runs before the program can read the stack's default images. So the component records the default minor version too, in
- * this input, which keeps its first value. Stacks up to format 8 lack it, and all have the same default minor version.
- */
-export const DEFAULT_VERSION_INPUT = "defaultVersion";
+/** Up to format 8, such a stack has recorded its minor version, as in "3.6.x". */
+const isDefault = (version: unknown): boolean => version === DEFAULT || String(version).endsWith(".x");
 
-const anyPatchOf = (version: string): string => version.replace(/\d+$/, "x");
-
-/** The versions that the previous update and this one ask for. */
-function versionsOf({ before, after }: Change): Record<"attempted" | "desired", string | undefined> {
-    const byDefault = before[DEFAULT_VERSION_INPUT] ?? anyPatchOf(FORMAT_8_IMAGES.version);
-    const named = (version: unknown) => (version === DEFAULT ? byDefault : version) as string | undefined;
-    return { attempted: named(before.version), desired: named(after.version) };
-}
-
+/** The hook runs before the program can read the stack's default, so `version` may be unset only if any default would be safe. */
 function versionRefusals(change: Change): string[] {
     const { before, after, outputs } = change;
-    if (before.version === DEFAULT && after.version === DEFAULT) {
-        return [];
+    if (after.version !== DEFAULT) {
+        return refusalsOf(change, after.version as string | undefined);
     }
+    const isSafe = isDefault(before.version) || DEFAULT_VERSIONS.every((each) => refusalsOf(change, each).length === 0);
+    const current = String(outputs.version ?? before.version);
+    return isSafe
+        ? []
+        : [
+              `  version cannot be unset: the stack would go from ${current} to the default that it was created with, which may be a downgrade or skip a minor version. Set version to ${current}, or to the version that you want.`,
+          ];
+}
+
+function refusalsOf({ before, after, outputs }: Change, desired?: string): string[] {
     // The version that all members run is missing if the last `pulumi up` failed.
     const running = outputs.version as string | undefined;
-    const { attempted, desired } = versionsOf(change);
+    // The newest default permits the fewest changes after a failure.
+    const attempted = before.version === DEFAULT ? DEFAULT_IMAGES.version : (before.version as string | undefined);
     const from = minorIndex(running ?? attempted);
     const to = minorIndex(desired);
     if (from === undefined || to === undefined || from === to) {
@@ -75,18 +75,19 @@ function minorIndex(version: unknown): number | undefined {
     return match ? Number(match[1]) * 1000 + Number(match[2]) : undefined;
 }
 
-/** Whether the update is known to change the version. A default is recorded without its patch, so any patch may be it. */
-export function changesVersion(change: Change): boolean {
-    const { attempted, desired } = versionsOf(change);
-    const from = String(change.outputs.version ?? attempted);
-    const to = String(desired);
-    return from.endsWith(".x") || to.endsWith(".x") ? minorIndex(from) !== minorIndex(to) : from !== to;
+/** Whether the update changes the version. A default counts as any patch of the newest default's minor version. */
+export function changesVersion({ before, after, outputs }: Change): boolean {
+    const versions = [outputs.version ?? before.version, after.version];
+    if (!versions.some(isDefault)) {
+        return versions[0] !== versions[1];
+    }
+    const [from, to] = versions.map((each) => minorIndex(each === DEFAULT ? DEFAULT_IMAGES.version : each));
+    return from !== to && !(isDefault(before.version) && after.version === DEFAULT);
 }
 
 export const VERSION_GUARD: Guard = {
     record: (options, args) => ({
         version: usesDefaultVersion(args) ? DEFAULT : input(options, "version"),
-        [DEFAULT_VERSION_INPUT]: anyPatchOf(DEFAULT_IMAGES.version),
         allowDowngrade: resolved(options, ["allowDowngrade"], ({ allowDowngrade }) => allowDowngrade || undefined),
     }),
     refusals: versionRefusals,
