@@ -350,7 +350,8 @@ describe("preparing a restore", () => {
         });
 
         it("a user whose name is not UTF-8, instead of keeping it under another name", async () => {
-            const stack = await cluster();
+            // etcdctl 3.7 cannot send such a name.
+            const stack = await cluster(PREVIOUS_ETCD);
             const request = { snapshot: await saveSnapshot(stack), stack, isServing: true };
             const add = `etcdctl --endpoints="$1" --user="root:$2" user add "$(printf 'caf\\351'):secret"`;
             await must([`${stack.bin}/sh`, "-c", add, "sh", stack.url(), stack.password], { env: { PATH: stack.bin } });
