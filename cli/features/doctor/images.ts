@@ -15,7 +15,7 @@ export function suggestImages(pods: (V1PodSpec | undefined)[]): string[] {
     const images = pods.flatMap(allContainers).map(({ image }) => image?.split("@")[0]);
     const find = (name: string): string | undefined => images.find((image) => image?.endsWith(name));
     // `imageRegistry` does not apply to an image that is set, so the suggestion keeps the mirror's prefix.
-    const update = (role: "kubectl" | "rclone" | "node", advice: string, old = FORMAT_5_IMAGES): string | undefined => {
+    const update = (role: "kubectl" | "rclone", advice: string, old = FORMAT_5_IMAGES): string | undefined => {
         const image = find(old[role])?.replace(old[role], DEFAULT_IMAGES[role]);
         return image && `${advice} to ${image}.`;
     };
@@ -25,6 +25,5 @@ export function suggestImages(pods: (V1PodSpec | undefined)[]): string[] {
         update("kubectl", "On Kubernetes 1.36 or later, update kubectl: set kubectlImage"),
         update("kubectl", "On Kubernetes 1.38 or later, update kubectl: set kubectlImage", FORMAT_8_IMAGES),
         update("rclone", "Get rclone's security fixes: set backup.image"),
-        update("node", "Get the security fixes of Node.js: set backup.nodeImage"),
     ].filter((item) => item !== undefined);
 }

@@ -1,4 +1,4 @@
-const OLDEST_MAJOR = 26;
+export const OLDEST_MAJOR = 26;
 
 /**
  * npm only warns about `engines`. On an older Node.js, the Kubernetes client may fail to load, and an update would then run without

@@ -1,5 +1,6 @@
 // The pods that use the backup store, as the engine receives them: identity, permissions, mounts, work space and order.
 import assert from "node:assert/strict";
+import { spawnSync } from "child_process";
 
 import type { EtcdClusterArgs } from "../../../components";
 import type { EtcdBackup } from "../../../components/etcd-cluster/settings/types/backup";
@@ -336,7 +337,13 @@ describe("the order of backup resources", () => {
     it("checks that the Node.js image runs, which only a restore would use otherwise", async () => {
         const { spec } = (await stack({ ...KEYS, nodeImage: "mirror/node:22" })).inputs("Job")["backup-check"];
         const { image, command } = spec.template.spec.containers[1];
-        assert.deepEqual([image, command.at(-1)], ["mirror/node:22", "node --version; rclone version"]);
+        assert.equal(image, "mirror/node:22");
+        const runOn = (version: string) => {
+            const pretend = `Object.defineProperty(process.versions, "node", { value: "${version}" });`;
+            return spawnSync(process.execPath, ["-e", pretend + command.at(-1)], { encoding: "utf8" });
+        };
+        assert.deepEqual([runOn("26.0.0").status, runOn("22.24.0").status], [0, 1]);
+        assert.match(runOn("22.24.0").stderr, /backup\.nodeImage has Node\.js .* Unset it/);
     });
 
     it("repeats the check when the store changes or the last check failed, but not for a new schedule", async () => {

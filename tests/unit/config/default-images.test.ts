@@ -32,9 +32,9 @@ const remembering = (output: DefaultImages): Answers => ({ "pulumi:index:Stash e
 const suggestions = (images: string[]) => suggestImages([{ containers: images.map((image) => ({ name: "", image })) }]);
 
 describe("the default images", () => {
-    it("stay those of 0.3.0 in a stack that has recorded none", async () => {
+    it("stay those of 0.3.0 in a stack that has recorded none, except for Node.js, which follows the package", async () => {
         assert.deepEqual(await deployedImages({}), [
-            "docker.io/library/node:22.22.0-alpine",
+            "docker.io/library/node:26.15.1-alpine",
             "docker.io/rclone/rclone:1.76.0",
             "gcr.io/etcd-development/etcd:v3.6.16",
             "registry.k8s.io/kubectl:v1.34.4",
@@ -49,7 +49,7 @@ describe("the default images", () => {
             imageRegistry,
             version: set.version,
             kubectlImage: set.kubectlImage,
-            backup: { ...backup, image: set["backup.image"], nodeImage: set["backup.nodeImage"] },
+            backup: { ...backup, image: set["backup.image"] },
         });
         const recorded = remembering({ ...DEFAULT_IMAGES, version: "3.6.18" });
         assert.deepEqual(updated, await deployedImages({ imageRegistry }, recorded));

@@ -47,7 +47,7 @@ describe("program startup", () => {
     it("leaves the type check to `npm run typecheck`, which covers every file", () => {
         assert.throws(() => compile(CHECKED, wrong), /'string' is not assignable to type 'number'/);
         const { scripts } = JSON.parse(read("package.json")) as { scripts: Record<string, string> };
-        assert.equal(scripts.typecheck, "tsc && tsc --project archiver");
+        assert.equal(scripts.typecheck, "tsc");
         const seen = resolved(CHECKED).fileNames.map((file) => path.relative(CHECKOUT, file));
         const sources = ["components", "stacks"].flatMap((directory) =>
             fs

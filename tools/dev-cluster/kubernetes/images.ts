@@ -14,6 +14,7 @@ import {
     ETCD_REPOSITORY,
     FORMAT_5_IMAGES,
     FORMAT_8_IMAGES,
+    NODE_IMAGE,
 } from "../../../components/etcd-cluster/settings/formats/default-images";
 import { ADOPTED_ETCD, BUSYBOX, CHART_ETCDS, ETCD, OTHER_ETCDS, VERSITYGW } from "../../toolchain/pins";
 import { KUBECTL_NEEDS } from "../../toolchain/releases";
@@ -97,8 +98,8 @@ export const IMAGES: Record<string, Image> = {
     },
     // Always tagged as the program's default image, but it holds the Node.js that runs these tools.
     node: {
-        name: DEFAULT_IMAGES.node,
-        aliases: [FORMAT_5_IMAGES.node, "docker.io/library/node:22.24.0-alpine"],
+        name: NODE_IMAGE,
+        aliases: ["docker.io/library/node:22.22.0-alpine", "docker.io/library/node:22.24.0-alpine"],
         files: { "usr/local/bin/node": "node" },
         isDynamic: true,
     },

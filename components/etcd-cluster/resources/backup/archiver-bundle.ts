@@ -18,7 +18,7 @@ export function bundle(): Scripts {
             nodePaths: createRequire(__filename).resolve.paths("protobufjs")!,
             bundle: true,
             platform: "node",
-            target: "node20",
+            target: "node26",
             minify: true,
             keepNames: true,
             lineLimit: 160,

@@ -5,6 +5,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { LISTING_CONTAINER } from "../../../../archiver/contract";
 import { namesOf } from "../../names";
 import type { Options } from "../../settings/options";
+import { OLDEST_MAJOR } from "../../util/node-version";
 import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
 import { awaitedJob, backgroundJob, resumableJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment } from "../pods/pod";
@@ -25,6 +26,12 @@ import {
 /** Ends the wait for a pod that cannot start because its image, volume or ServiceAccount is missing. */
 const DEADLINE_SECONDS = 300;
 
+/** A `backup.nodeImage` that the user has set may be too old for the program. */
+const NODE_CHECK = `if (parseInt(process.versions.node) < ${OLDEST_MAJOR}) {
+    console.error("backup.nodeImage has Node.js " + process.version + ". Unset it, or set an image with Node.js ${OLDEST_MAJOR} or later");
+    process.exit(1);
+}`;
+
 /**
  * The Job that tests the store (scripts/backup/check.sh). Its pod template holds the store's settings, so it runs again
  * whenever they change, and after a failure.
@@ -41,7 +48,7 @@ export function storeCheckJob(options: Options, token: pulumi.Input<string>): k8
         const node = scriptContainer(plain, "", {
             name: "check-node",
             image: plain.images.node,
-            command: ["/toolbox/sh", "-ec", "node --version; rclone version"],
+            command: ["/toolbox/sh", "-ec", `node -e "$0"; rclone version`, NODE_CHECK],
             env,
         });
         return storePod(plain, "backup", {

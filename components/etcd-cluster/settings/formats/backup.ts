@@ -22,7 +22,7 @@ import { fieldsOf } from "../values/respell";
 import { address, size } from "../values/scalar-spelling";
 import { ANNOTATIONS, choiceOf, objectSetting } from "../values/setting";
 import { AZURE, GCS, isServerUrl, S3, s3Conflicts } from "./backup-store";
-import { DEFAULT_IMAGES } from "./default-images";
+import { DEFAULT_IMAGES, NODE_IMAGE } from "./default-images";
 import { isTimeZone, timeZone, zoneMeantBy } from "./time-zone";
 
 export const STORES = ["volume", "s3", "azure", "gcs"] as const;
@@ -87,7 +87,7 @@ export const FIELDS: Fields<EtcdBackup> = {
         allowed: "an IANA time zone name such as Europe/Berlin or Etc/UTC",
     },
     image: { check: isImage, allowed: `an image reference such as ${DEFAULT_IMAGES.rclone}` },
-    nodeImage: { check: isImage, allowed: `an image reference such as ${DEFAULT_IMAGES.node}` },
+    nodeImage: { check: isImage, allowed: `an image reference such as ${NODE_IMAGE}` },
     // The archiver lists every segment of the window once a day.
     recoveryWindow: period("1h", "35d", "7d"),
     verifyInterval: period("10s", "1d", "15m"),

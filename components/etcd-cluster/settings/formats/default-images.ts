@@ -2,20 +2,19 @@
 import { TESTED_VERSIONS } from "./versions";
 
 export const ETCD_REPOSITORY = "gcr.io/etcd-development/etcd";
+export const NODE_IMAGE = "docker.io/library/node:26.15.1-alpine";
 
 /** The default images are stored in the stack's state, so the field names must stay. */
 export interface DefaultImages {
     version: string;
     kubectl: string;
     rclone: string;
-    node: string;
 }
 
 export const DEFAULT_IMAGES: DefaultImages = {
     version: TESTED_VERSIONS["3.7"]!,
     kubectl: "registry.k8s.io/kubectl:v1.37.4",
     rclone: "docker.io/rclone/rclone:1.76.1",
-    node: "docker.io/library/node:26.15.1-alpine",
 };
 
 /** The defaults of formats 1 to 5, which did not record them. */
@@ -23,7 +22,6 @@ export const FORMAT_5_IMAGES: DefaultImages = {
     version: "3.6.16",
     kubectl: "registry.k8s.io/kubectl:v1.34.4",
     rclone: "docker.io/rclone/rclone:1.76.0",
-    node: "docker.io/library/node:22.22.0-alpine",
 };
 
 /** The defaults of format 8. */
@@ -31,7 +29,6 @@ export const FORMAT_8_IMAGES: DefaultImages = {
     version: "3.6.18",
     kubectl: "registry.k8s.io/kubectl:v1.36.8",
     rclone: "docker.io/rclone/rclone:1.76.1",
-    node: "docker.io/library/node:26.15.1-alpine",
 };
 
 /** One version of each minor that a stack may have as its default. */

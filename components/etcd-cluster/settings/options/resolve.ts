@@ -2,7 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 import { derive } from "../../util/unresolved";
-import { DEFAULT_IMAGES, ETCD_REPOSITORY, type DefaultImages } from "../formats/default-images";
+import { DEFAULT_IMAGES, ETCD_REPOSITORY, NODE_IMAGE, type DefaultImages } from "../formats/default-images";
 import { EACH_SETTING } from "../topics";
 import { mirrored, usesDefaultVersion } from "../topics/images";
 import type { EtcdClusterArgs } from "../types";
@@ -51,6 +51,7 @@ function selectImages(
         etcd: args.image ?? mirrored(args, etcd),
         kubectl: args.kubectlImage ?? mirrored(args, byDefault("kubectl")),
         rclone: fromBackup("image", mirrored(args, byDefault("rclone"))),
-        node: fromBackup("nodeImage", mirrored(args, byDefault("node"))),
+        // This image runs only the package's own program, so it follows the package.
+        node: fromBackup("nodeImage", mirrored(args, NODE_IMAGE)),
     };
 }

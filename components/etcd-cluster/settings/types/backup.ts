@@ -108,8 +108,8 @@ export interface EtcdBackup {
      */
     image?: pulumi.Input<string>;
     /**
-     * Image with Node.js 20 or later on its PATH, for restores, listings and continuous backups. A new stack defaults to
-     * `docker.io/library/node:26.15.1-alpine`, from `imageRegistry` if that is set.
+     * Image with Node.js 26 or later on its PATH, for restores, listings and continuous backups. Defaults to
+     * `docker.io/library/node:26.15.1-alpine`, from `imageRegistry` if that is set. That default follows the package.
      */
     nodeImage?: pulumi.Input<string>;
 }
