@@ -8,11 +8,6 @@ const WITH_KNOWN_PASSWORD = "pulumi config set --secret previousRootPassword && 
 
 export function wrongPassword(view: View): Advice {
     const reset = resetCommand(view);
-    const { state } = view;
-    // No password of this stack has ever worked, as after a restore with a wrong key in version 0.4.0.
-    if (reset && !state?.["rolled-out"] && (state?.recovered ?? state?.kept)) {
-        return { data: SAFE, advice: `This ${reset.effect}.`, next: reset.command, manual: MANUAL };
-    }
     const advice = [
         "Enter the password that etcd knows. With rootPasswordSecret, put it into that Secret's key previous instead.",
         keptPassword(view),

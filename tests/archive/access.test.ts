@@ -145,14 +145,7 @@ describe("access", () => {
         );
         assert.match(partly.unchecked, /^The Secrets of orders were not read.*Forbidden/);
 
-        clients.forbidden = [];
-        clients.recordsNamespaces = false;
         await changePassword(ORDERS);
-        assert.deepEqual(
-            (await report()).differences.map(({ text }) => text),
-            [`The password of ${ORDERS} in etcd is no longer the one in the config.`],
-        );
-
         clients.forbidden = ["infra", "shop"];
         await members.call("auth/user/delete", { name: "near-a1b2c3d4" });
         const blind = await doctor();

@@ -42,7 +42,6 @@ describe("a recovery", () => {
     const considers = (shell: Shell, code = "") => {
         shell.run(
             `etcd_serves() { return 1; }
-            veto_announce() { :; }
             ${code}
             if preflight_recovery; then recovery_begin; fi`,
             [voter(1)],
@@ -66,45 +65,8 @@ describe("a recovery", () => {
         assert.match(another.waits ?? "", / 1 a$/);
     });
 
-    it("is announced to older scripts before the veto period begins", () => {
-        const passes = (code: string, ...state: string[]) => {
-            const shell = new Shell(START, 1).clusterState("formed id", "recover-from 1 a", ...state);
-            const stubs = 'etcd_serves() { return 1; }; veto_announce() { echo "announces $1"; }';
-            const { out } = shell.run(`${stubs}\n${code}\npreflight_recovery || true`);
-            return [...out, shell.file("state/recovery-since") === undefined ? "waits" : "begins"];
-        };
-        assert.deepEqual(passes(""), ["announces 1 a", "begins"]);
-        assert.deepEqual(passes("", "announced 0 z"), ["announces 1 a", "begins"]);
-        assert.deepEqual(passes("", "announced 1 a"), ["begins"]);
-        const unheard = new Shell(START, 1).clusterState("formed id", "recover-from 1 a");
-        const { said } = unheard.run(
-            "etcd_serves() { return 1; }; veto_announce() { KUBE_ERROR=refused; return 1; }; preflight_recovery || true",
-        );
-        assert.match(said, /RECOVERY from the data of set-1 is waiting: it cannot be announced in .*: refused/);
-        assert.equal(unheard.file("state/recovery-since"), "held", "the veto period has not begun");
-    });
-
-    it("has its announcement cleared once it is not pending", () => {
-        const withdraws = (...state: string[]) =>
-            new Shell(START, 1)
-                .clusterState(...state)
-                .run("veto_clear_announcement() { echo withdraws; }\ncluster_state_read\nveto_clear_stale_announcement")
-                .out.join();
-        const read = "size-at-formation 3\nformed id";
-        assert.equal(withdraws(read, "announced 1 a"), "withdraws", "the request was withdrawn");
-        assert.equal(withdraws(read, "announced 1 a", "recover-from 0 b"), "withdraws");
-        assert.equal(withdraws(read, "announced 1 a", "recover-from 1 a", "recovered 1 a"), "withdraws");
-        assert.equal(withdraws(read, "announced 1 a", "recover-from 1 a"), "");
-        assert.equal(withdraws(read), "");
-        assert.equal(withdraws("announced 1 a"), "", "an older version of the program wrote the request here");
-        const failed = new Shell(START, 1).clusterState(read, "announced 1 a");
-        assert.equal(
-            failed.succeeds(
-                "veto_clear_announcement() { return 1; }; cluster_state_read; veto_clear_stale_announcement",
-            ),
-            true,
-        );
-        const { said } = named().run("etcd_serves() { return 1; }; veto_announce() { :; }; preflight_recovery || true");
+    it("says that the veto period has begun", () => {
+        const { said } = named().run("etcd_serves() { return 1; }; preflight_recovery || true");
         assert.match(
             said,
             /RECOVERY from the data of set-1 was requested; it begins unless a quorum vetoes it within 60 s/,
@@ -288,22 +250,22 @@ describe("a recovery", () => {
             .clusterState("formed id", "recover-from 1 a f")
             .has("state/recovery-since", "1000 1 a");
         const { out, said } = shell.run(
-            "etcd_serves() { return 1; }; veto_announce() { :; }; snapshot_file_problem() { echo 'f is not there'; }; preflight_recovery || echo waits",
+            "etcd_serves() { return 1; }; snapshot_file_problem() { echo 'f is not there'; }; preflight_recovery || echo waits",
         );
         assert.deepEqual(out, ["cluster_state_set recovery-hold 1 a f: f is not there", "waits"]);
         assert.match(said, /RECOVERY from ordinal \d is blocked: f is not there/);
         assert.equal(shell.file("state/recovery-since"), "held");
         const full = shell.run(
-            "etcd_serves() { return 1; }; veto_announce() { :; }; volume_test_write() { return 1; }; preflight_recovery || echo waits",
+            "etcd_serves() { return 1; }; volume_test_write() { return 1; }; preflight_recovery || echo waits",
         );
         assert.match(full.said, /RECOVERY from ordinal 1 is blocked: the volume of set-1 is not writable/);
         const joining = new Shell(START, 1)
             .clusterState("formed id", "recover-from 1 a")
             .has("data/joining", "0")
-            .run("etcd_serves() { return 1; }; veto_announce() { :; }; preflight_recovery || echo waits");
+            .run("etcd_serves() { return 1; }; preflight_recovery || echo waits");
         assert.match(joining.said, /is blocked: set-1 was still joining and never became a voter/);
         const valid = shell.run(
-            "etcd_serves() { return 1; }; veto_announce() { :; }; snapshot_file_problem() { :; }; preflight_recovery || echo waits",
+            "etcd_serves() { return 1; }; snapshot_file_problem() { :; }; preflight_recovery || echo waits",
         );
         assert.match(valid.said, /RECOVERY from the snapshot/);
         assert.match(

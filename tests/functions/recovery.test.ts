@@ -24,14 +24,6 @@ describe("a recovery request", () => {
         );
     });
 
-    it("has no announcement to clear if it was never announced", () => {
-        const shell = new Shell(START).clusterState("formed c1", "size-at-formation 3", "recover-from 0 a");
-        assert.deepEqual(
-            shell.run(`${named("veto_clear_announcement")}\ncluster_state_read\nveto_clear_stale_announcement`),
-            NOTHING,
-        );
-    });
-
     it("is not reported as blocked while migrate from uploads its snapshot", () => {
         const { out, said } = new Shell(START).clusterState("initialClusterSize 1", "recover-from 0 a migrate-from.db")
             .run(`

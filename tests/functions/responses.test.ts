@@ -95,15 +95,6 @@ describe("a request", () => {
         assert.match(reads(set) ?? "", /\(NotFound\): configmaps "marker" not found/);
     });
 
-    it("to announce a recovery to older scripts sets an annotation that can be cleared", () => {
-        const writes = (call: string) =>
-            new Shell(START).run(`${REAL_READ}\nkube() { echo "$*" >&3; }\n${call} 3>&1`).out.join();
-        const annotations = (text: string) =>
-            `patch configmap marker --field-manager=etcd-pods --type=merge -p {"metadata":{"annotations":{"etcd-cluster/recover-from":${text}}}}`;
-        assert.equal(writes("veto_announce '1 a'"), annotations('"1 a"'));
-        assert.equal(writes("veto_clear_announcement"), annotations("null"));
-    });
-
     it("to write the cluster state has a resourceVersion precondition only if one is given", () => {
         const writes = (args: string) =>
             new Shell(START).run(`${REAL_READ}\nkube() { echo "$*" >&3; }\ncluster_state_set ${args} 3>&1`).out.join();

@@ -54,9 +54,7 @@ describe("a confirmed rollback", () => {
 
 describe("the veto period", () => {
     const isSkipped = (state: string[], code = ":") =>
-        member([...state, ...keys("announced")]).succeeds(
-            `${at(1000)}; cluster_state_read; REQUEST='${REQUEST}'; ${code}; veto_period_is_over`,
-        );
+        member(state).succeeds(`${at(1000)}; cluster_state_read; REQUEST='${REQUEST}'; ${code}; veto_period_is_over`);
     const EMPTY = keys("empty-0", "empty-1", "empty-2");
 
     it("is skipped for a confirmed rollback", () => {

@@ -145,7 +145,7 @@ describe("two recovery generations", () => {
         await Cluster.with({ replicas: 1 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
-            const keys = ["recover-from", "accept-volumes", "announced", "etcd-minor", "statefulset"];
+            const keys = ["recover-from", "accept-volumes", "etcd-minor", "statefulset"];
             const data = Object.fromEntries([...keys, "own"].map((key) => [key, "0 x"]));
             const patch = ["--type=merge", "-p", JSON.stringify({ data })];
             await cluster.kubectl("patch", "configmap", cluster.clusterStateName, ...patch);

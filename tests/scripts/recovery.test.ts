@@ -25,13 +25,10 @@ describe("recovery", () => {
 
             await cluster.ask("1 first");
             await cluster.waitFor("the recovery", () => /RECOVERY from the data of/.test(survivor.said));
-            // A leader with older scripts looks for the request in the cluster-state ConfigMap.
-            assert.equal(await cluster.announced(), "1 first");
             await cluster.allReady();
             await cluster.settledAt(3);
             const { recovered, formed, "previous-cluster-ids": previous } = await cluster.readClusterState();
             assert.deepEqual([recovered, formed, previous], ["1 first", await cluster.clusterId(survivor), identity]);
-            await cluster.waitFor("the announcement to be removed", async () => !(await cluster.announced()));
             for (const pod of cluster.pods) {
                 assert.equal(await cluster.etcdctl(pod, ["get", "kept", "--print-value-only"]), "yes");
                 assert.equal(pod.restarts, 0);

@@ -69,25 +69,22 @@ async function prepareChecks(
     const current = users.filter(({ isCurrent, config }) => isCurrent && config);
     const secretOf = ({ client, config }: DeclaredUser) => ({
         name: clientSecretName(cluster.name, client),
-        namespace: config!.namespace ?? cluster.namespace,
+        namespace: config!.namespace,
     });
     const secrets = await readSecrets(cluster, current.map(secretOf));
     const checks = new Map(current.map((user) => [user.name, prepareCheck(user, secretOf(user), secrets)]));
     const unread = current.filter(({ name }) => checks.get(name)!.secretState === "unknown");
-    const reason = secrets.problem ?? "their namespaces are recorded by the next pulumi up";
     const clients = unread.map(({ client }) => client).join(", ");
-    const text = `The Secrets of ${clients} were not read, so only the config's logins were tried: ${reason}`;
+    const text = `The Secrets of ${clients} were not read, so only the config's logins were tried: ${secrets.problem}`;
     return { checks, unchecked: unread.length > 0 ? [text] : [] };
 }
 
 function prepareCheck({ name, config }: DeclaredUser, secret: LoginCheck["secret"], secrets: Secrets): PendingCheck {
-    const { password, namespace } = config!;
+    const { password } = config!;
     const login = password === undefined ? undefined : { name, password };
     const found = secrets.found.find(({ metadata }) => metadata?.name === secret.name);
     if (!found) {
-        // Without a recorded namespace, the Secret may be in another one.
-        const isMissing = namespace !== undefined && secrets.missing.includes(secret.name);
-        return { secret, secretState: isMissing ? "missing" : "unknown", login };
+        return { secret, secretState: secrets.missing.includes(secret.name) ? "missing" : "unknown", login };
     }
     const held = { name: valueOf(found, "username") ?? "", password: valueOf(found, "password") };
     if (held.name === name && held.password === password) {

@@ -26,8 +26,8 @@ export interface UserConfig {
     isAdmin: boolean;
     /** Each character of a key stands for one byte. */
     grants: Grant[];
-    /** The namespace of the client's Secret. Undefined if an earlier version of the program wrote the list. */
-    namespace?: string;
+    /** The namespace of the client's Secret. */
+    namespace: string;
 }
 
 export interface Declared {
@@ -74,7 +74,7 @@ function parseList(secret: V1Secret): Map<string, UserConfig> {
     for (const line of (valueOf(secret, "list") ?? "").split("\n")) {
         const [kind, name = "", ...fields] = line.split(" ").map((word) => (word === "-" ? undefined : word));
         if (kind === "user") {
-            const namespace = annotation && (namespaces.get(clientOf(name)) ?? secret.metadata!.namespace);
+            const namespace = namespaces.get(clientOf(name)) ?? secret.metadata!.namespace!;
             configs.set(name, { password: fields[0], isAdmin: false, grants: [], namespace });
         } else if (kind === "admin") {
             configs.get(name)!.isAdmin = true;

@@ -39,8 +39,6 @@ export class Clients {
     readonly secrets: Record<string, { metadata: object; data: Record<string, string> }> = {};
     /** The namespaces whose Secrets the user may not read. */
     forbidden: string[] = [];
-    /** Whether the list has the annotation, which earlier versions did not write. */
-    recordsNamespaces = true;
     private readonly users: string[] = [];
     private readonly lines: string[] = [];
     private readonly namespaces: Record<string, string | undefined> = {};
@@ -81,7 +79,7 @@ export class Clients {
     publish(): void {
         const name = `db-clients-${HASH.slice(0, 11)}`;
         const annotations = { "etcd-cluster/client-namespaces": JSON.stringify(this.namespaces) };
-        const metadata = { name, namespace: "infra", ...(this.recordsNamespaces && { annotations }) };
+        const metadata = { name, namespace: "infra", annotations };
         const list = { metadata, data: { list: btoa(`${this.lines.join("\n")}\n`) } };
         const [script, file] = ["secrets.js", "secrets.json"].map((each) => path.join(this.members.directory, each));
         fs.writeFileSync(script!, KUBECTL);

@@ -307,16 +307,6 @@ export class Cluster {
         return this.kubectl("annotate", "--overwrite", "configmap", recoveryRequest, `${key}=${value}`);
     }
 
-    /** The request that a pod has announced in the cluster-state ConfigMap. */
-    async announced(): Promise<string | undefined> {
-        const { metadata } = JSON.parse(
-            await this.kubectl("get", "configmap", this.clusterStateName, "-o", "json"),
-        ) as {
-            metadata: { annotations?: Record<string, string> };
-        };
-        return metadata.annotations?.[RECOVER_FROM];
-    }
-
     /** Waits until the leader has vetoed the request. */
     async waitForVeto(request: string): Promise<void> {
         await this.waitFor("the leader's veto", async () => {

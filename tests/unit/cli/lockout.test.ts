@@ -20,12 +20,7 @@ describe("the doctor, when etcd rejects the root password", () => {
         return diagnose(seen, [])[0]!;
     }
 
-    it("resets it if restored or kept data has never had a working password", () => {
-        assert.match(advise({ recovered: "0 nonce snapshot.db" }).next, RESET);
-        assert.match(advise({ kept: "identity id" }).next, RESET);
-    });
-
-    it("asks for the known password otherwise, and offers the reset", () => {
+    it("asks for the known password, and offers the reset", () => {
         const { next, advice } = advise({ recovered: "0 nonce snapshot.db", "rolled-out": "hash" });
         assert.match(next, /previousRootPassword/);
         assert.match(advice!, RESET);

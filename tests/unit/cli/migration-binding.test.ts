@@ -26,21 +26,20 @@ describe("the objects of a migration", () => {
         replicas?: number;
         inState?: string;
         sourceUids?: string[];
-        pinned?: string;
     }
     const BEGAN_ON = { configmap: "state", statefulset: "set", persistentvolumeclaim: "pvc" };
     const OTHER = { configmap: "x", statefulset: "y", persistentvolumeclaim: "z" };
 
-    function isAccepted({ live, replicas = 3, inState, sourceUids, pinned }: Situation): Promise<boolean> {
+    function isAccepted({ live, replicas = 3, inState, sourceUids }: Situation): Promise<boolean> {
         const cluster = {
             names: { clusterState: "db-formation" },
             get: async (kind: string) => live[kind] && { metadata: { uid: live[kind] }, spec: { replicas } },
             kubectlCommand: String,
         };
-        const state = { placeOf: () => ({ uid: inState }), pin: { cluster: pinned } };
+        const state = { placeOf: () => ({ uid: inState }) };
         const stack = { name: "new", readState: async () => state };
         const progress = { source: { namespace: "shop", name: "etcd" }, sourceUids };
-        const migration = { stack, cluster, old: cluster, progress, kubernetesId: "here" };
+        const migration = { stack, cluster, old: cluster, progress };
         return accepts(requireSameObjects(migration as unknown as Migration));
     }
     const recorded = { inState: "state", sourceUids: ["set", "pvc"] };
@@ -57,12 +56,7 @@ describe("the objects of a migration", () => {
         ["another cluster has only the chart", { ...recorded, live: { statefulset: "y" } }, false],
         ["another cluster has nothing", { ...recorded, live: {} }, false],
         ["another stack has taken the name", { ...recorded, live: { ...BEGAN_ON, configmap: "x" } }, false],
-        ["0.4.0 has paused it", { inState: "state", live: BEGAN_ON }, true],
-        ["0.4.0 has paused it on another cluster", { inState: "state", live: OTHER }, false],
-        ["0.4.0 was killed in its update", { pinned: "here", live: BEGAN_ON }, true],
-        ["0.4.0 was killed in its update on another cluster", { pinned: "there", live: OTHER }, false],
-        ["0.4.0 has created nothing yet", { live: { statefulset: "set" } }, true],
-        ["0.4.0 has created nothing, and a cluster exists", { live: OTHER }, false],
+        ["the record names no objects", { inState: "state", live: BEGAN_ON }, false],
     ] as [string, Situation, boolean][]) {
         it(`are ${expected ? "accepted" : "refused"} if ${title}`, async () => {
             assert.equal(await isAccepted(situation), expected);

@@ -17,8 +17,8 @@ export interface Progress {
     source: SourceName;
     /** The ID of the source's etcd cluster. The chart derives it from names, so another installation may have it too. */
     clusterId: string;
-    /** The UIDs of the source's StatefulSet and first PVC; see binding.ts. Version 0.4.0 records none. */
-    sourceUids?: string[];
+    /** The UIDs of the source's StatefulSet and first PVC; see binding.ts. */
+    sourceUids: string[];
     /** The warning that removing the chart may delete the StorageClass. The last step prints it. */
     storageWarning?: string;
     method: Method;
@@ -27,7 +27,7 @@ export interface Progress {
     /** `migrate back` leads from the first three stages to the last two. */
     stage: "configuring" | "creating" | "paused" | "removing" | "returning" | "destroying";
     /** The source's revisions once its writes had stopped. Set before the snapshot is uploaded. */
-    frozen?: { revision: number; authRevision: string; hasAuth?: boolean };
+    frozen?: { revision: number; authRevision: string; hasAuth: boolean };
     /** The snapshot that was saved before the first old member was removed, or before a copy was abandoned. */
     snapshot?: string;
     /** Set if the PVCs of an abandoned copy may hold the only trace of some writes. */
@@ -39,8 +39,6 @@ export interface Migration {
     cluster: Cluster;
     /** The chart's StatefulSet. */
     old: Cluster;
-    /** The ID of the Kubernetes cluster that both kubectl and the provider use. */
-    kubernetesId?: string;
     progress: Progress;
     next: string;
     back: string;
@@ -96,12 +94,11 @@ export async function connectToBoth(
             );
         }
     }
-    const provided = requireProviderCluster(location, selection);
+    requireProviderCluster(location, selection);
     const cluster = await connectThrough(location, selection);
     return {
         stack,
         cluster,
-        kubernetesId: provided?.id,
         old: await connectThrough(location, selection, source),
         next: cluster.command(`migrate from ${source.namespace}/${source.name}`),
         back: cluster.command("migrate back"),

@@ -108,8 +108,8 @@ async function classifyChanges(
 ): Promise<Changes> {
     const ended = await findEndedLeases(source, deletedOnOld);
     const { authRevision, enabled } = await source.call("Auth/AuthStatus");
-    // Enabling auth does not raise the auth revision. Version 0.4.0 records only the revision.
-    const { authRevision: frozenRevision, hasAuth = enabled } = progress.frozen!;
+    // Enabling auth does not raise the auth revision.
+    const { authRevision: frozenRevision, hasAuth } = progress.frozen!;
     return {
         deleted: deletedOnOld.filter(({ lease }) => !ended.has(lease)),
         expired: describeKeys(

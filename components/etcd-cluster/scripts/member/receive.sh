@@ -38,10 +38,10 @@ unpack() {
     wait "$flushing"
 }
 
-# accept PATH DIRECTORY: renames the complete copy to PATH, where restore.sh finds it. A volume of format 5 may have a snapshot file
-# there. Fails if an overlapping pod has delivered its directory, because mv would put this one inside it.
+# accept PATH DIRECTORY: renames the complete copy to PATH, where restore.sh finds it. Fails if an overlapping pod has delivered
+# its directory, because mv would put this one inside it.
 accept() {
-    rm -f "$1"
+    if [ -e "$1" ]; then return 1; fi
     mv "$2" "$1"
     file_flush "$DATA_ROOT"
 }

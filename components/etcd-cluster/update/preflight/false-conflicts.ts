@@ -77,7 +77,6 @@ const withField = (object: object | undefined, key: string, value: unknown): obj
         ? pulumi.output(object).apply((plain) => ({ ...plain, [key]: value }))
         : { ...object, [key]: value };
 
-/** A Job of an earlier version has no hash. It gets one, so it changes in any case. */
 export function isJobReplaced({ metadata, status }: V1Job, hash: string): boolean {
     const annotations = metadata?.annotations ?? {};
     return annotations[TEMPLATE_HASH] !== hash || ("pulumi.com/replaceUnready" in annotations && !status?.succeeded);

@@ -45,7 +45,6 @@ publish_reconcile() {
         publish_check_as_follower
         return 0
     fi
-    veto_clear_stale_announcement
     if ! generation_reconcile; then
         round_poll_soon
         return 0

@@ -15,7 +15,7 @@
 #   none of these, for MISMATCH_SECONDS                              fence
 
 # generation_current: prints the request that started the ConfigMap's newest generation, or nothing. A recovery counts as soon as
-# it has begun, unless it was refused, which pods of format 1 may do at any time. If the ConfigMap was lost, or predates a recovery
+# it has begun, unless it was refused. If the ConfigMap was lost, or predates a recovery
 # that Pulumi still requests, prints the generation that this disk was fenced for.
 generation_current() {
     local begun recorded

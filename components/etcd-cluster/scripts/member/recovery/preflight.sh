@@ -14,7 +14,6 @@ preflight_recovery() {
     fi
     rm -f "$STATE_DIR/unread-since"
     REQUEST=$(request_pending)
-    veto_clear_stale_announcement
     if ! preflight_targets_this_pod || etcd_others_have_quorum "$(cluster_state_max_members)"; then
         rm -f "$STATE_DIR/recovery-since"
         return 1

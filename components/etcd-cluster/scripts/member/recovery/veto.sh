@@ -29,12 +29,6 @@ veto_period_is_over() {
         *) since='' ;;
     esac
     if ! clock_is_valid "$since"; then
-        # Halfway through the upgrade from format 1, the quorum may be pods that can only veto an announced request.
-        if [ "$(cluster_state_get announced)" != "$REQUEST" ] && ! veto_announce "$REQUEST"; then
-            file_write "$STATE_DIR/recovery-since" held
-            log_reason wait-recovery-blocked "RECOVERY from $subject is waiting: it cannot be announced in ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
-            return 1
-        fi
         since=$(clock_now)
         file_write "$STATE_DIR/recovery-since" "$since $REQUEST"
     fi
@@ -50,25 +44,4 @@ veto_is_impossible() {
         if [ "$(cluster_state_get "empty-$i")" != "$REQUEST" ]; then return 1; fi
     done
     [ "$STS_REPLICAS" -gt 0 ]
-}
-
-# veto_announce REQUEST: copies REQUEST to an annotation of the ConfigMap, where pods of format 1 look for it. A refusal until
-# they are upgraded would leave a half-upgraded cluster that has lost its quorum without a recovery.
-veto_announce() {
-    cluster_state_patch "{\"metadata\":{\"annotations\":{\"$RECOVER_FROM\":\"$1\"}}}"
-}
-
-# veto_clear_announcement: removes the annotation that veto_announce wrote.
-veto_clear_announcement() {
-    cluster_state_patch "{\"metadata\":{\"annotations\":{\"$RECOVER_FROM\":null}}}"
-}
-
-# veto_clear_stale_announcement: removes an announcement that is not pending, because pods of format 1 would act on it. Does nothing
-# without a request ConfigMap: format 1 makes its requests through this same annotation.
-veto_clear_stale_announcement() {
-    local announced
-    announced=$(cluster_state_get announced)
-    if [ -z "$announced" ] || [ -z "$(cluster_state_get size-at-formation)" ] || [ "$announced" = "$(request_pending)" ]; then return 0; fi
-    log "clearing the announcement: the recovery from ordinal $(request_ordinal_of "$announced") is done, refused or withdrawn"
-    veto_clear_announcement || true
 }
