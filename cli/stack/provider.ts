@@ -41,16 +41,16 @@ export function chooseAccess(location: Location, { kubeconfig, context }: Select
 }
 
 /**
- * Returns the cluster of the stack's provider, and refuses if the options select another one. The options are never passed on to
+ * Refuses if the options select another cluster than that of the stack's provider. The options are never passed on to
  * the provider, because a change to its settings can replace every object.
  */
-export function requireProviderCluster(location: Location, selection: Selection): Target | undefined {
+export function requireProviderCluster(location: Location, selection: Selection): void {
     const provider = resolveProvider(location);
     const provided = targetOf(provider);
     const selected = targetOf(chooseAccess(location, selection));
     if (isSame(provided, selected)) {
         requireRecordedCluster(location, provided);
-        return provided;
+        return;
     }
     const problem = `kubectl would use ${describe(selected)}, but the provider of stack ${location.stack.name} uses ${describe(provided)}.`;
     if ((provider.context ?? provider.kubeconfig ?? selection.kubeconfig) === undefined) {

@@ -101,7 +101,7 @@ describe("the options of a procedure", () => {
             assert.ok(await accepts(check(selection)));
         }
         assert.ok(await accepts(check({ kubeconfig: file("west") }, kubeconfig("west"))));
-        assert.equal((await check({}, kubeconfig("west")))?.server, "https://prod.west");
+        assert.ok(await accepts(check({}, kubeconfig("west"))));
         assert.ok(await accepts(check({ kubeconfig: file("west") }, file("west"))));
     });
 
