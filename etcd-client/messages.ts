@@ -142,12 +142,23 @@ const EVENT = root.lookupType("Event");
 const STORED_PUT = root.lookupType("StoredPut");
 export const decodeEvent = (bytes: Buffer): Event => decode<Event>(EVENT, bytes);
 
+export const damageError = (what: string): Error => new Error(`the file is damaged: ${what}`);
+
+/** A member's database has no hash, so its records may be anything. */
+function decodingStored<T>(read: () => T): T {
+    try {
+        return read();
+    } catch (error) {
+        throw damageError(`a record cannot be decoded: ${(error as Error).message}`);
+    }
+}
+
 /** Converts a KeyValue from a snapshot file to a watch event. A stored deletion lacks its revision, so pass `deletedAt`. */
 export function storedEvent(kv: Buffer, deletedAt?: number): Buffer {
     const put = encode(STORED_PUT, { kv });
     return deletedAt === undefined
         ? put
-        : encode(EVENT, { isDelete: true, kv: { key: decodeEvent(put).kv.key, modRevision: deletedAt } });
+        : encode(EVENT, { isDelete: true, kv: { key: decodeStoredKey(kv).key, modRevision: deletedAt } });
 }
 
 const STORED_KEY = root.lookupType("StoredKey");
@@ -157,24 +168,27 @@ const STORED_LEASE = root.lookupType("StoredLease");
 const toBigInt = ({ high, low }: Long): bigint => (BigInt(high) << 32n) | BigInt(low >>> 0);
 
 export function decodeStoredKey(bytes: Buffer): { key: Buffer; lease: bigint } {
-    const { key, lease } = STORED_KEY.decode(bytes) as unknown as { key: Buffer; lease: Long };
+    const { key, lease } = decodingStored(() => STORED_KEY.decode(bytes)) as unknown as { key: Buffer; lease: Long };
+    if (key.length === 0) {
+        throw damageError("a revision has no key");
+    }
     return { key, lease: toBigInt(lease) };
 }
 
 export function decodeLease(bytes: Buffer): { id: bigint; ttl: number } {
-    const { id, ttl } = STORED_LEASE.decode(bytes) as unknown as { id: Long; ttl: Long };
+    const { id, ttl } = decodingStored(() => STORED_LEASE.decode(bytes)) as unknown as { id: Long; ttl: Long };
     return { id: toBigInt(id), ttl: Number(toBigInt(ttl)) };
 }
 
 export const decodeUser = (bytes: Buffer): { name: string; roles: string[] } =>
-    decode(root.lookupType("StoredUser"), bytes);
+    decodingStored(() => decode(root.lookupType("StoredUser"), bytes));
 
 export const decodeRole = (bytes: Buffer): { name: string; permissions: Buffer[] } =>
-    decode(root.lookupType("StoredRole"), bytes);
+    decodingStored(() => decode(root.lookupType("StoredRole"), bytes));
 
 /** `type` is 0 for read, 1 for write and 2 for both. `rangeEnd` is empty for a single key. */
 export const decodePermission = (bytes: Buffer): { type: number; key: Buffer; rangeEnd: Buffer } =>
-    decode(root.lookupType("Permission"), bytes);
+    decodingStored(() => decode(root.lookupType("Permission"), bytes));
 
 /** The zero byte: as a key, the smallest possible one, and as a range end, no upper bound. */
 export const NUL = Buffer.from([0]);

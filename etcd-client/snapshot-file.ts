@@ -4,7 +4,7 @@
  */
 import * as fs from "fs";
 
-import { decodeLease, decodeStoredKey, storedEvent } from "./messages";
+import { damageError, decodeLease, decodeStoredKey, storedEvent } from "./messages";
 
 const MAGIC = 0xed0cdaed;
 const FORMAT = 2;
@@ -16,6 +16,9 @@ const LEAF = 2;
 const META = { magic: 16, format: 20, pageSize: 24, root: 32, pageCount: 56, transaction: 64, checksum: 72, end: 80 };
 /** A key in the bucket `key` is the revision, "_" and the sub-revision. A deletion has a further byte, "t". */
 const REVISION_BYTES = 17;
+
+/** A tree of millions of keys has a handful of levels. A deeper one has a cycle. */
+const MAX_DEPTH = 64;
 
 type Entry = [key: Buffer, value: Buffer];
 
@@ -43,16 +46,18 @@ export class SnapshotFile {
     /** The size that counts towards the quota. A member's file may be longer. */
     readonly size: number;
     private readonly descriptor: number;
+    private readonly fileSize: number;
     private readonly pageSize: number;
     private readonly buckets: Map<string, Buffer>;
     private readonly bucketSizes = new Map<string, BucketSize>();
 
     constructor(file: string) {
         this.descriptor = fs.openSync(file, "r");
+        this.fileSize = fs.fstatSync(this.descriptor).size;
         const first = this.readBytes(0, META.end);
         if (first.readUInt32LE(META.magic) !== MAGIC || first.readUInt32LE(META.format) !== FORMAT) {
             this.close();
-            throw new Error("the snapshot has an unknown format");
+            throw damageError("its format is unknown");
         }
         this.pageSize = first.readUInt32LE(META.pageSize);
         const meta = chooseMeta([first, this.readBytes(this.pageSize, META.end)]);
@@ -129,35 +134,40 @@ export class SnapshotFile {
     /** A small bucket is inline: it has no page of its own, and its elements follow its header. */
     private readRootPage(name: string): Buffer {
         const header = this.buckets.get(name);
-        if (!header) {
-            throw new Error(`the database is not etcd's: it has no bucket ${name}`);
+        if (!header || header.length < HEADER) {
+            throw damageError(`it has no bucket ${name}, as etcd's databases do`);
         }
         const root = header.readBigUInt64LE(0);
         return root === 0n ? header.subarray(HEADER) : this.readPage(root);
     }
 
-    private measure(page: Buffer): BucketSize {
-        const elements = page.readUInt16LE(10);
+    private measure(page: Buffer, depth = 0): BucketSize {
+        const elements = countElements(page, depth);
         if (page.readUInt16LE(8) & LEAF) {
             return { entries: elements, bytes: page.length };
         }
         const size = { entries: 0, bytes: page.length };
         for (let at = HEADER; at <= elements * HEADER; at += HEADER) {
-            const child = this.measure(this.readPage(page.readBigUInt64LE(at + 8)));
+            const child = this.measure(this.readPage(page.readBigUInt64LE(at + 8)), depth + 1);
             size.entries += child.entries;
             size.bytes += child.bytes;
         }
         return size;
     }
 
-    private *entries(page: Buffer): Generator<Entry> {
-        for (let at = HEADER; at <= page.readUInt16LE(10) * HEADER; at += HEADER) {
+    private *entries(page: Buffer, depth = 0): Generator<Entry> {
+        const elements = countElements(page, depth);
+        for (let at = HEADER; at <= elements * HEADER; at += HEADER) {
             if (page.readUInt16LE(8) & LEAF) {
                 const key = at + page.readUInt32LE(at + 4);
                 const value = key + page.readUInt32LE(at + 8);
-                yield [page.subarray(key, value), page.subarray(value, value + page.readUInt32LE(at + 12))];
+                const end = value + page.readUInt32LE(at + 12);
+                if (end > page.length) {
+                    throw damageError("an entry ends outside its page");
+                }
+                yield [page.subarray(key, value), page.subarray(value, end)];
             } else {
-                yield* this.entries(this.readPage(page.readBigUInt64LE(at + 8)));
+                yield* this.entries(this.readPage(page.readBigUInt64LE(at + 8)), depth + 1);
             }
         }
     }
@@ -167,17 +177,18 @@ export class SnapshotFile {
         const first = this.readBytes(position, this.pageSize);
         // A member's database has no hash. A page of zeros would otherwise read as one without keys.
         if (first.readBigUInt64LE(0) !== id || ![BRANCH, LEAF].includes(first.readUInt16LE(8))) {
-            throw new Error(`the database is damaged at page ${id.toString()}`);
+            throw damageError(`page ${id.toString()} has a wrong header`);
         }
         const more = first.readUInt32LE(12);
         return more === 0 ? first : this.readBytes(position, (1 + more) * this.pageSize);
     }
 
     private readBytes(position: number, length: number): Buffer {
-        const buffer = Buffer.allocUnsafe(length);
-        if (fs.readSync(this.descriptor, buffer, 0, length, position) !== length) {
-            throw new Error("the snapshot is cut short");
+        if (position + length > this.fileSize) {
+            throw damageError("it is cut short");
         }
+        const buffer = Buffer.allocUnsafe(length);
+        fs.readSync(this.descriptor, buffer, 0, length, position);
         return buffer;
     }
 }
@@ -191,12 +202,19 @@ export async function withSnapshot<T>(file: string, work: (snapshot: SnapshotFil
     }
 }
 
+function countElements(page: Buffer, depth: number): number {
+    if (page.length < HEADER || page.length < (1 + page.readUInt16LE(10)) * HEADER || depth > MAX_DEPTH) {
+        throw damageError("its pages form no tree");
+    }
+    return page.readUInt16LE(10);
+}
+
 /** A member writes its two meta pages in turn. The newer one counts, unless a crash has torn it. */
 function chooseMeta(pages: Buffer[]): Buffer {
     const transaction = (page: Buffer) => Number(page.readBigUInt64LE(META.transaction));
     const [newest] = pages.filter(isIntact).sort((a, b) => transaction(b) - transaction(a));
     if (!newest) {
-        throw new Error("the database is damaged in both meta pages");
+        throw damageError("both meta pages have a wrong checksum");
     }
     return newest;
 }
@@ -208,4 +226,9 @@ function isIntact(meta: Buffer): boolean {
     return checksum === meta.readBigUInt64LE(META.checksum);
 }
 
-const decodeRevision = (key: Buffer): number => Number(key.readBigInt64BE(0));
+function decodeRevision(key: Buffer): number {
+    if (key.length < REVISION_BYTES) {
+        throw damageError("a revision is too short");
+    }
+    return Number(key.readBigInt64BE(0));
+}

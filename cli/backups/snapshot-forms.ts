@@ -24,17 +24,23 @@ export const BARE_DATABASE =
 /** The offsets in each of the two meta pages with which a database of bbolt begins. */
 const META = { magic: 16, pageSize: 24, pageCount: 56, end: 80 };
 const MAGIC = 0xed0cdaed;
+/** Twice the largest database that etcd recommends. */
+const MAX_UNPACKED_BYTES = 16 * 2 ** 30;
+const DATA_DIRECTORY = "From a member's data directory, or its tarball, take the file member/snap/db.";
 const GZIP = "1f8b";
 const ZIP = "504b0304";
 
 export function requireFile(file: string, ...advice: string[]): void {
-    if (!fs.statSync(file, { throwIfNoEntry: false })?.isFile()) {
-        throw new UsageError([`${file} is not a file.`, ...advice].join(" "));
+    const stats = fs.statSync(file, { throwIfNoEntry: false });
+    if (!stats?.isFile()) {
+        throw new UsageError(
+            [`${file} is not a file.`, ...(stats?.isDirectory() ? [DATA_DIRECTORY] : advice)].join(" "),
+        );
     }
 }
 
-/** A compressed file is refused as soon as it has given more than `maxBytes`. */
-export async function openSnapshot(file: string, maxBytes = Infinity): Promise<PlainSnapshot> {
+/** A compressed file is refused by its first bytes, or as soon as it has given more than `maxBytes`, which is twice a cluster's quota. */
+export async function openSnapshot(file: string, maxBytes?: number): Promise<PlainSnapshot> {
     requireFile(file);
     const start = (await readBytes(file, 0, 4)).toString("hex");
     const isPacked = start.startsWith(GZIP) || start === ZIP;
@@ -49,13 +55,16 @@ export async function openSnapshot(file: string, maxBytes = Infinity): Promise<P
 const readBytes = async (file: string, start: number, length: number): Promise<Buffer> =>
     Buffer.concat(await fs.createReadStream(file, { start, end: start + length - 1 }).toArray());
 
-async function unpack(file: string, isZip: boolean, maxBytes: number): Promise<string> {
+async function unpack(file: string, isZip: boolean, maxBytes?: number): Promise<string> {
     log(`- unpacking ${file}`);
     const plain = createPrivateFile("");
     try {
         const input = isZip ? await openOnlyEntry(file) : fs.createReadStream(file).compose(createGunzip());
-        await pipeline(input, limitTo(maxBytes), fs.createWriteStream(plain));
+        await pipeline(input, checking(file, maxBytes), fs.createWriteStream(plain));
     } catch (error) {
+        if (error instanceof Refusal) {
+            throw error;
+        }
         const { code, message } = error as NodeJS.ErrnoException;
         const advice = code === "ENOSPC" ? " Set TMPDIR to a directory with more free space." : "";
         throw new Refusal(`${file} cannot be unpacked: ${message}.${advice}`);
@@ -63,16 +72,26 @@ async function unpack(file: string, isZip: boolean, maxBytes: number): Promise<s
     return plain;
 }
 
-function limitTo(maxBytes: number): Transform {
+function checking(file: string, maxBytes?: number): Transform {
+    const limit = maxBytes ?? MAX_UNPACKED_BYTES;
+    const advice = maxBytes
+        ? "more than twice the quota. Raise storageSize and quotaBackendBytes"
+        : "which is the limit. Unpack it yourself, and give that file";
     let bytes = 0;
-    const advice = "more than twice the quota. Raise storageSize and quotaBackendBytes";
     return new Transform({
         transform(chunk: Buffer, _, done) {
+            const isForeign = bytes === 0 && chunk.length >= META.end && !hasMagic(chunk);
             bytes += chunk.length;
-            done(bytes > maxBytes ? new Error(`it has over ${formatSize(maxBytes)}, ${advice}`) : null, chunk);
+            const tooLarge = bytes > limit ? new Error(`it has over ${formatSize(limit)}, ${advice}`) : null;
+            done(isForeign ? foreignError(file) : tooLarge, chunk);
         },
     });
 }
+
+const hasMagic = (start: Buffer): boolean => start.length >= META.end && start.readUInt32LE(META.magic) === MAGIC;
+
+const foreignError = (name: string): Refusal =>
+    new Refusal(`${name} is neither an etcd snapshot nor a member's database. ${DATA_DIRECTORY}`);
 
 async function openOnlyEntry(file: string): Promise<Readable> {
     const zip = await openPromise(file, { autoClose: false });
@@ -92,8 +111,8 @@ async function openOnlyEntry(file: string): Promise<Readable> {
 /** Whether the file is a whole database without a hash. The restore Job checks its structure. */
 async function checkDatabase(path: string, name: string): Promise<boolean> {
     const first = await readBytes(path, 0, META.end);
-    if (first.length < META.end || first.readUInt32LE(META.magic) !== MAGIC) {
-        throw new Refusal(`${name} is neither an etcd snapshot nor a member's database.`);
+    if (!hasMagic(first)) {
+        throw foreignError(name);
     }
     const pageSize = first.readUInt32LE(META.pageSize);
     const { size } = fs.statSync(path);

@@ -78,7 +78,7 @@ for (const [index, version] of VERSIONS.entries()) {
                 const pageSize = bytes.readUInt32LE(24);
                 const page = Math.floor(bytes.indexOf("value 3") / pageSize);
                 fs.writeFileSync(copy, bytes.fill(0, (page - 1) * pageSize, (page + 1) * pageSize));
-                await assert.rejects(lastRevision(), /the database is damaged/);
+                await assert.rejects(lastRevision(), /the file is damaged/);
             }));
 
         for (const newer of VERSIONS.slice(index + 1)) {

@@ -94,7 +94,7 @@ async function compareWithFile(request: Request, file: string): Promise<Source> 
     if (!stats?.isFile() || stats.size === 0) {
         const problem = stats?.isFile() ? "is empty" : stats ? "is not a file" : "does not exist";
         throw new UsageError(
-            `${file} ${problem}. Give a snapshot, the file that an earlier restore --prefix has saved, a backup such as backup:latest, or --to.`,
+            `${file} ${problem}. Give a snapshot, a data directory's member/snap/db, the file that an earlier restore --prefix has saved, a backup such as backup:latest, or --to.`,
         );
     }
     if (await isUndoFile(file)) {

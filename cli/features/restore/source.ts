@@ -17,7 +17,7 @@ export interface Source {
 }
 
 /** `maxBytes` bounds what a compressed file is unpacked to. */
-export async function openSource(cluster: Cluster, given: string | undefined, maxBytes: number): Promise<Source> {
+export async function openSource(cluster: Cluster, given: string | undefined, maxBytes?: number): Promise<Source> {
     const [, prefix, text = ""] = /^\s*(backup|archive):(.*)/is.exec(given ?? "backup:latest") ?? [];
     if (prefix === undefined) {
         requireFile(given!, "A source in the store starts with backup:, as in backup:latest.");

@@ -42,6 +42,22 @@ describe("a snapshot file", () => {
         assert.equal((await open(gzipSync(SNAPSHOT))).isBareDatabase, false);
     });
 
+    it("names the database's path in a data directory or its tarball", async () => {
+        await assert.rejects(openSnapshot(machine.home), /is not a file\..* member\/snap\/db/);
+        await assert.rejects(open(gzipSync(Buffer.alloc(1024).fill("ustar", 257, 262))), /neither.* member\/snap\/db/);
+    });
+
+    it("is refused by its first bytes, before a compressed one has filled the disk", async () => {
+        // Only a refusal that comes early can miss that the stream is cut short.
+        const zeros = gzipSync(Buffer.alloc(2 ** 26));
+        await assert.rejects(open(zeros.subarray(0, -1000)), /given is neither/);
+    });
+
+    it("is refused once it has unpacked to more than the limit", async () => {
+        await open(gzipSync(SNAPSHOT));
+        await assert.rejects(openSnapshot(`${machine.home}/given`, 1000), /cannot be unpacked: it has over/);
+    });
+
     it("is refused by its own name if it is cut short, damaged or something else", async () => {
         const damaged = Buffer.from(SNAPSHOT).fill(1, 1500, 1501);
         await assert.rejects(open(SNAPSHOT.subarray(0, 3 * PAGE)), /given is truncated/);
