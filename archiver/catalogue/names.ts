@@ -76,7 +76,9 @@ export function groupBackups(files: StoredFile[]): Backup[] {
         const [, clusterId, file = ""] = /^([0-9a-f]+)\/([^/]+)$/.exec(path) ?? [];
         const name = parseBackupName(file);
         if (name !== undefined && name !== file) {
-            const { time, revision } = parsePointName(name)!;
+            const { time, revision: named } = parsePointName(name)!;
+            // A name has the revision of the newest key, which is 0 without a write. etcd is at 1 then.
+            const revision = Math.max(1, named);
             const backup = found.get(name) ?? { name, clusterId: clusterId!, time, revision, files: [], sizes: [] };
             const index = file.endsWith(".json") ? 0 : 1;
             backup.files[index] = path;

@@ -203,6 +203,12 @@ describe("the choice of a source", () => {
             assert.equal(await nameOf("archive:latest"), name);
         });
 
+        it("takes a backup of a cluster without a write, whose name has the revision 0", async () => {
+            await archive("a1", 1, [3]);
+            const name = backup("a1", 4, 0);
+            assert.equal(await factFor("name", "backup:latest", "a1\nserving url"), name);
+        });
+
         it("ignores a higher revision from before a volume rollback", async () => {
             backup("a1", 2, 900);
             await archive("a1", 100, [3, 4]);
