@@ -61,12 +61,18 @@ export function checkRestore(view: View, source: Pick<Source, "given" | "isFile"
 }
 
 /** Two restores cannot share the Job's name, and a dry run must not end the one that runs. */
-export function refuseIfRestoring(view: View): void {
+export function refuseIfRestoring(view: View, { dryRun }: RecoveryOptions = {}): void {
     const { cluster } = view;
     const { restore, restoreNow } = cluster.names;
     const pulumis = findObject(view, "Job", restore);
     if (pulumis && !jobEndCondition(pulumis)) {
         throw new Refusal(`pulumi up has started a restore, in Job ${restore}. Wait for it, or delete that Job.`);
+    }
+    const other = findObject(view, "Job", restoreNow);
+    if (dryRun && other && !other.spec?.suspend && !jobEndCondition(other)) {
+        throw new Refusal(
+            `another restore is using Job ${restoreNow}, and a dry run would end it. Try again once that restore has ended. If its command was killed, the Job ends by itself.`,
+        );
     }
     const last = findRequest(view);
     const pending = last && isSafetyCopyUnsaved(view, last) ? last : findPendingRequest(view);

@@ -46,7 +46,8 @@ export function restore(cluster: Cluster, options: RestoreOptions, argument?: st
 
 async function restoreAll(cluster: Cluster, options: RestoreOptions, given?: string): Promise<number> {
     const view = await fetchObstacles(await readView(cluster));
-    const source = await openSource(cluster, given, 2 * (quotaBytes(view) ?? Infinity));
+    const quota = quotaBytes(view);
+    const source = await openSource(cluster, given, quota && 2 * quota);
     const earlier = resumable(view, source.purpose, options);
     if (earlier) {
         return resume(view, earlier, options);
@@ -62,7 +63,7 @@ async function restoreAll(cluster: Cluster, options: RestoreOptions, given?: str
     const { restoreTemplate, replayTemplate } = cluster.names;
     try {
         await disrupt(cluster, "restore", (current) => {
-            refuseIfRestoring(current);
+            refuseIfRestoring(current, options);
             // A file needs the store only for the safety backup.
             const usesStore = !source.isFile || (hasBackups(current) && hasQuorum(current));
             return () =>
@@ -131,7 +132,8 @@ async function confirmAndApply(
             return () => createRequest(current, request);
         }).catch(afterFirstChange(remaining !== plan));
         log("- requested. Ctrl-C does not stop the restore.");
-        return follow(cluster, request, remaining);
+        const result = await follow(cluster, request, remaining);
+        return { ...result, value: { source: prepared, ...result.value } };
     };
     return carryOut(cluster, options, plan, apply, { source: prepared });
 }

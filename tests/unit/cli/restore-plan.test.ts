@@ -1,7 +1,7 @@
 // What `restore` shows before it asks, and when it needs a source.
 import assert from "node:assert/strict";
 
-import { checkRestore } from "../../../cli/features/restore/plan";
+import { checkRestore, refuseIfRestoring } from "../../../cli/features/restore/plan";
 import { openSource } from "../../../cli/features/restore/source";
 import { UsageError } from "../../../cli/terminal/errors";
 import { cluster, KINDS, LEADERLESS, member, silent, supported } from "../../support/unit/cli-view";
@@ -46,6 +46,13 @@ describe("the plan of a restore", () => {
             () => checkRestore(busy, { given: "backup:b2", isFile: false }, {}),
             /another request is running/,
         );
+    });
+
+    it("is refused to a dry run while another restore waits at its prompt, which a real one replaces", () => {
+        const objects = [{ kind: "Job", metadata: { name: "db-restore-now" }, spec: { suspend: false } }];
+        const check = (dryRun: boolean) => refuseIfRestoring(supported([member(0)], { objects }), { dryRun });
+        assert.throws(() => check(true), /a dry run would end it/);
+        check(false);
     });
 
     it("says whose data it is, how old, how much beside the current data, and what is lost", () =>
