@@ -50,6 +50,7 @@ for (const [script, outcome] of [
                 kube() { if [ "$1" = get ]; then echo ${isSuspended}; else echo "$*" >&3; ${kube}; fi; }
                 delete_abandoned() { :; }
                 put_test_file() { echo writes; exit; }
+                store_put() { echo writes; exit; }
                 ${COPY}`);
             return [status, ...out, shell.file("verdict")].filter((each) => each !== undefined);
         }
