@@ -24,7 +24,7 @@ module.exports = {
         forbid("no-cycle-between-files", {}, { circular: true }),
         { ...forbid("no-cycle-between-directories", {}, { circular: true }), scope: "folder" },
 
-        ...layers("", [["tests"], ["tools"], ["cli"], ["stacks"], ["components"], ["archiver"], ["etcd-client"]]),
+        ...layers("", [["tests"], ["tools"], ["cli"], ["stacks"], ["components"], ["backup-restore"], ["etcd-client"]]),
         ...layers(COMPONENT, [
             ["index", "for-cli", "for-stacks"],
             ["cluster"],
@@ -58,7 +58,7 @@ module.exports = {
             ["support"],
             ["terminal"],
         ]),
-        ...layers("archiver/", [
+        ...layers("backup-restore/", [
             ["main"],
             ["commands"],
             ["record", "choice"],
@@ -71,9 +71,9 @@ module.exports = {
 
         forbid("cli-uses-its-entry-point", { path: "^cli/" }, { path: `^${COMPONENT}(?!for-cli\\.ts)` }),
         forbid(
-            "archiver-is-known-by-its-contract",
+            "backup-restore-is-known-by-its-contract",
             { path: "^(cli|components|stacks)/" },
-            { path: "^archiver/(?!contract\\.ts)" },
+            { path: "^backup-restore/(?!contract\\.ts)" },
         ),
         // The files of stacks/ that the command loads must not load the SDK, so they use the command's entry point.
         forbid("stacks-use-an-entry-point", { path: "^stacks/" }, { path: `^${COMPONENT}(?!for-(stacks|cli)\\.ts)` }),

@@ -52,7 +52,7 @@ export default tseslint.config(
         rules: { "no-restricted-imports": ["error", { patterns: ["**/tests/**"] }] },
     },
     {
-        files: ["{archiver,cli,components,etcd-client,stacks}/**/*.ts"],
+        files: ["{backup-restore,cli,components,etcd-client,stacks}/**/*.ts"],
         rules: {
             "no-restricted-syntax": ["error", ...STYLE],
         },

@@ -1,7 +1,7 @@
 /** The state of the continuous backups, for `status`, `doctor` and `backup list`. */
 import type { V1Deployment } from "@kubernetes/client-node";
 
-import type { ArchiveStatus, ListedWindow } from "../../archiver/contract";
+import type { ArchiveStatus, ListedWindow } from "../../backup-restore/contract";
 import { hasOwnVersion } from "../cluster/contract-version";
 import { extractError } from "../cluster/kubectl";
 import { findObject, type ArchiveState, type View } from "../cluster/view";

@@ -13,7 +13,7 @@ import {
     type ListedWindow,
     type Queries,
     type Query,
-} from "../../archiver/contract";
+} from "../../backup-restore/contract";
 import { SHELL, ARCHIVER_CONTAINER, millisecondsAgo, pointSelector } from "../../components/etcd-cluster/for-cli";
 import { hasOwnVersion } from "../cluster/contract-version";
 import { extractError, waitForExit } from "../cluster/kubectl";

@@ -1,5 +1,5 @@
 /** The table of `backup list`. Anyone who can write to the store chooses its values, so none reaches the terminal unchecked. */
-import { isSafetyBackup, parsePointName, type ListedBackup } from "../../archiver/contract";
+import { isSafetyBackup, parsePointName, type ListedBackup } from "../../backup-restore/contract";
 import { formatSize, table } from "../terminal/output";
 
 const UNKNOWN = "unknown";

@@ -1,7 +1,7 @@
 /** One reading of a cluster: its Kubernetes objects, and what its pods report. The commands decide on such a view. */
 import type * as k8s from "@kubernetes/client-node";
 
-import type { ArchiveStatus } from "../../archiver/contract";
+import type { ArchiveStatus } from "../../backup-restore/contract";
 import {
     attempt,
     defragmentationLabelsOf,

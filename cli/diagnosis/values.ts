@@ -1,5 +1,5 @@
 /** The values in the doctor's commands, so that they can be pasted. A word in capitals remains if the cluster does not show the value. */
-import { formatStamp } from "../../archiver/contract";
+import { formatStamp } from "../../backup-restore/contract";
 import {
     canonicalSize,
     formatMi,

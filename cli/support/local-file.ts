@@ -1,7 +1,7 @@
 /** The files that commands write for the user. None replaces an earlier file unasked. */
 import * as fs from "fs";
 
-import { formatStamp } from "../../archiver/contract";
+import { formatStamp } from "../../backup-restore/contract";
 import { UsageError, Refusal } from "../terminal/errors";
 import { STOP_SIGNALS } from "./signals";
 

@@ -1,13 +1,13 @@
-// The archiver's assumptions about etcd that no replay shows, on every version. archiver/etcd/README.md has the list.
+// The archiver's assumptions about etcd that no replay shows, on every version. etcd-client/README.md has the list.
 import assert from "node:assert/strict";
 import { randomBytes } from "crypto";
 import * as fs from "fs";
 
 import type { Connection } from "../../etcd-client/connection";
-import { loginChanges, readLogins } from "../../archiver/etcd/logins";
+import { loginChanges, readLogins } from "../../backup-restore/etcd/logins";
 import { NUL } from "../../etcd-client/messages";
 import { SnapshotFile, withSnapshot, type Change } from "../../etcd-client/snapshot-file";
-import { Compacted, Watch } from "../../archiver/record/watch";
+import { Compacted, Watch } from "../../backup-restore/record/watch";
 import { downloadSnapshot } from "../../cli/backups/snapshot-file";
 import { sandboxRoot } from "../../tools/test-runner/sandbox";
 import { Members, VERSIONS } from "../support/archive/members";

@@ -1,4 +1,4 @@
-// The comparison of a migration's source with its copy, on every etcd version. archiver/etcd/README.md lists what it relies on.
+// The comparison of a migration's source with its copy, on every etcd version. etcd-client/README.md lists what it relies on.
 import assert from "node:assert/strict";
 
 import type { Connection } from "../../etcd-client/connection";

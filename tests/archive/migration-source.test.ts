@@ -1,4 +1,4 @@
-// What a migration asks of its source besides keys, on every etcd version. archiver/etcd/README.md has the list.
+// What a migration asks of its source besides keys, on every etcd version. etcd-client/README.md has the list.
 import assert from "node:assert/strict";
 import { once } from "events";
 import * as http2 from "http2";

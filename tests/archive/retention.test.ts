@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
-import { loginsPath, newHistory, segmentPath } from "../../archiver/catalogue/histories";
-import { groupBackups, formatPointName, parsePointName } from "../../archiver/catalogue/names";
-import { Audit } from "../../archiver/record/audit";
-import { Outbox } from "../../archiver/record/outbox";
-import { applyRetention } from "../../archiver/record/retention";
+import { loginsPath, newHistory, segmentPath } from "../../backup-restore/catalogue/histories";
+import { groupBackups, formatPointName, parsePointName } from "../../backup-restore/catalogue/names";
+import { Audit } from "../../backup-restore/record/audit";
+import { Outbox } from "../../backup-restore/record/outbox";
+import { applyRetention } from "../../backup-restore/record/retention";
 import { Site } from "../support/archive/archiver";
 import { GeneratedHistory } from "../support/archive/generated";
 import { waitFor } from "../support/shell/wait";

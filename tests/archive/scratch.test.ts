@@ -4,8 +4,8 @@ import * as fs from "fs";
 import * as path from "path";
 
 import type { Connection } from "../../etcd-client/connection";
-import { Leases } from "../../archiver/replay/leases";
-import { withScratch } from "../../archiver/replay/scratch";
+import { Leases } from "../../backup-restore/replay/leases";
+import { withScratch } from "../../backup-restore/replay/scratch";
 import { Members, VERSIONS } from "../support/archive/members";
 import { sleep } from "../support/shell/wait";
 

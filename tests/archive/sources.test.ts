@@ -5,8 +5,8 @@ import * as fs from "fs";
 import * as path from "path";
 import { setTimeout as sleep } from "timers/promises";
 
-import { formatPointName } from "../../archiver/catalogue/names";
-import { sha256 } from "../../archiver/contents/segments";
+import { formatPointName } from "../../backup-restore/catalogue/names";
+import { sha256 } from "../../backup-restore/contents/segments";
 import { Site } from "../support/archive/archiver";
 import { GeneratedHistory } from "../support/archive/generated";
 import { waitFor } from "../support/shell/wait";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import * as fs from "fs";
 
-import { call, download, list, remove, upload } from "../../archiver/store/client";
+import { call, download, list, remove, upload } from "../../backup-restore/store/client";
 import { Site } from "../support/archive/archiver";
 import { sleep, waitFor } from "../support/shell/wait";
 

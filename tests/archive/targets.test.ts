@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
-import { pack, sha256, unpack } from "../../archiver/contents/segments";
-import { groupHistories } from "../../archiver/catalogue/histories";
-import { formatStamp } from "../../archiver/catalogue/names";
+import { pack, sha256, unpack } from "../../backup-restore/contents/segments";
+import { groupHistories } from "../../backup-restore/catalogue/histories";
+import { formatStamp } from "../../backup-restore/catalogue/names";
 import { Site, type Pod } from "../support/archive/archiver";
 import { sleep, waitFor } from "../support/shell/wait";
 

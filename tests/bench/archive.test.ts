@@ -3,7 +3,7 @@ import { randomBytes } from "crypto";
 import * as fs from "fs";
 
 import { Connection } from "../../etcd-client/connection";
-import type { ArchiveStatus } from "../../archiver/contract";
+import type { ArchiveStatus } from "../../backup-restore/contract";
 import { peakMemoryOf, Site, type Pod } from "../support/archive/archiver";
 import { PacedWrites } from "../support/archive/load";
 import { login } from "../support/shell/client";

@@ -6,7 +6,7 @@ import * as path from "path";
 
 import { Connection } from "../../etcd-client/connection";
 import { encode, messageType } from "../../etcd-client/messages";
-import { Pipeline } from "../../archiver/replay/pipeline";
+import { Pipeline } from "../../backup-restore/replay/pipeline";
 import { Site, type Pod } from "../support/archive/archiver";
 import { GeneratedHistory } from "../support/archive/generated";
 import { login } from "../support/shell/client";

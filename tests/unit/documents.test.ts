@@ -83,7 +83,7 @@ describe("the Markdown files", () => {
 });
 
 describe("references to the manual in the code", () => {
-    const sources = ["archiver", "cli", "components", "etcd-client", "stacks", "tools"]
+    const sources = ["backup-restore", "cli", "components", "etcd-client", "stacks", "tools"]
         .flatMap((directory) => sourceFiles(CHECKOUT, directory))
         .filter((file) => /\.(ts|sh|yaml)$/.test(file));
     const find = (pattern: RegExp) =>

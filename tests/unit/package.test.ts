@@ -66,7 +66,7 @@ describe("the packages", () => {
             // The program that init writes imports the package itself.
             const declared = { ...root.dependencies, ...root.peerDependencies, "etcd-cluster": "" };
             assert.deepEqual(
-                missingFrom(declared, importsOf("archiver", "cli", "components", "etcd-client", "stacks")),
+                missingFrom(declared, importsOf("backup-restore", "cli", "components", "etcd-client", "stacks")),
                 [],
             );
         });
@@ -97,7 +97,10 @@ describe("the packages", () => {
 
     describe("the Pulumi package", () => {
         it("declares every package that the component imports", () => {
-            assert.deepEqual(missingFrom(plugin.dependencies, importsOf("archiver", "components", "etcd-client")), []);
+            assert.deepEqual(
+                missingFrom(plugin.dependencies, importsOf("backup-restore", "components", "etcd-client")),
+                [],
+            );
         });
 
         it("is no workspace, because Pulumi would install the whole repository's dependencies", () => {
@@ -119,7 +122,7 @@ describe("the packages", () => {
         it("has its imports and its compiler after npm ci --omit=dev", () => {
             const packages = locked(".");
             const needed = [
-                ...importsOf("index.ts", "archiver", "components", "etcd-client", "stacks"),
+                ...importsOf("index.ts", "backup-restore", "components", "etcd-client", "stacks"),
                 "@swc/core",
                 "ts-node",
                 "typescript",

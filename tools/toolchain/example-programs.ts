@@ -9,7 +9,7 @@ import { must } from "../support/run";
 import { resolveTools } from "./index";
 
 /** The examples expect these in a parent directory, as in the checkout. */
-const SHARED = ["archiver", "components", "etcd-client", "node_modules", "tsconfig.json", "tsconfig.pulumi.json"];
+const SHARED = ["backup-restore", "components", "etcd-client", "node_modules", "tsconfig.json", "tsconfig.pulumi.json"];
 /** Test drivers for the languages whose Pulumi language host is not part of the toolchain. */
 const DRIVERS = { python: "run_inline.py", go: "inline_test.go" };
 

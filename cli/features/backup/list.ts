@@ -1,5 +1,5 @@
 /** `backup list`: this cluster's history in the store, and how much the store has of other clusters. */
-import type { ListedBackup } from "../../../archiver/contract";
+import type { ListedBackup } from "../../../backup-restore/contract";
 import { windowTable } from "../../backups/archive-state";
 import { all, listWindows, previousClusterIds, query, recordedClusterId, withStore } from "../../backups/archiver";
 import { findBackupResults } from "../../backups/results";

@@ -1,5 +1,5 @@
 /** Collects the changes for `history`, oldest first: from the continuous backups, and from etcd's own history what those lack. */
-import type { Unlisted } from "../../../archiver/contract";
+import type { Unlisted } from "../../../backup-restore/contract";
 import type { KeyChange, KeyFilter } from "../../../etcd-client/key-changes";
 import { isContinuous, previousClusterIds, query, recordedClusterId } from "../../backups/archiver";
 import type { View } from "../../cluster/view";

@@ -1,5 +1,5 @@
 /** What a person needs to know to confirm a restore: whose data it is, how old, how much, what is lost, and who can log in. */
-import type { ListedPoint } from "../../../archiver/contract";
+import type { ListedPoint } from "../../../backup-restore/contract";
 import type { PreparedRestore } from "../../../components/etcd-cluster/for-cli";
 import { BARE_DATABASE } from "../../backups/snapshot-forms";
 import { clusterTime, type View } from "../../cluster/view";

@@ -2,7 +2,7 @@
  * How the command and its restore Job talk. The Job prepares the data, and publishes a plan. The command then writes the request of
  * requests.ts, and only that lets the Job change anything.
  */
-import type { ListedPoint } from "../../../archiver/contract";
+import type { ListedPoint } from "../../../backup-restore/contract";
 
 export const RESTORE_CONTAINER = "place";
 

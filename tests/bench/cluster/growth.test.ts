@@ -3,7 +3,7 @@ import * as fs from "fs";
 import * as path from "path";
 import { randomBytes, randomUUID } from "crypto";
 
-import { formatStamp } from "../../../archiver/contract";
+import { formatStamp } from "../../../backup-restore/contract";
 import { Bucket } from "../../support/bucket";
 import { cli, cliOk, exits } from "../../support/e2e/cli";
 import { seed } from "../../support/e2e/data";

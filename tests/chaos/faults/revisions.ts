@@ -124,7 +124,7 @@ let programs = 0;
 /** Copies this checkout's program and edits one script, by default by adding a comment. Returns the directory. */
 export function otherScripts(script = "lib/env.sh", edit = (text: string) => `${text}# ${programs}\n`): string {
     const directory = path.join(process.env.TEST_WORK!, `program-${++programs}`);
-    const parts = ["archiver", "components", "etcd-client", "stacks", "index.ts", "package.json", "Pulumi.yaml"];
+    const parts = ["backup-restore", "components", "etcd-client", "stacks", "index.ts", "package.json", "Pulumi.yaml"];
     for (const part of [...parts, "tsconfig.json", "tsconfig.pulumi.json"]) {
         fs.cpSync(path.join(CHECKOUT, part), path.join(directory, part), { recursive: true });
     }

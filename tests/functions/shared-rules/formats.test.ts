@@ -4,9 +4,9 @@ import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
-import { BASE_UID, formatPointName, parsePointName } from "../../../archiver/catalogue/names";
-import { readFact, recordFact } from "../../../archiver/facts";
-import { OPERATIONS } from "../../../archiver/store/operations";
+import { BASE_UID, formatPointName, parsePointName } from "../../../backup-restore/catalogue/names";
+import { readFact, recordFact } from "../../../backup-restore/facts";
+import { OPERATIONS } from "../../../backup-restore/store/operations";
 import { checkSnapshot } from "../../../cli/backups/snapshot-file";
 import { isRollbackAlarm, parseMembership } from "../../../cli/cluster/membership";
 import { keepCommand } from "../../../components/etcd-cluster/settings/formats/kept-volumes";

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 
-import type { History } from "../../../archiver/catalogue/histories";
-import { Damage } from "../../../archiver/contents/segments";
+import type { History } from "../../../backup-restore/catalogue/histories";
+import { Damage } from "../../../backup-restore/contents/segments";
 import { Connection } from "../../../etcd-client/connection";
-import { compareWithVoters } from "../../../archiver/record/verifier";
-import type { Replayer } from "../../../archiver/replay/replayer";
+import { compareWithVoters } from "../../../backup-restore/record/verifier";
+import type { Replayer } from "../../../backup-restore/replay/replayer";
 import { client, learner, Shell, voter } from "../../support/shell/functions";
 
 type Verdict = "verified" | "differs" | "unknown";

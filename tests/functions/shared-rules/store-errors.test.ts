@@ -4,7 +4,7 @@ import * as fs from "fs";
 import * as path from "path";
 import { Readable } from "stream";
 
-import { rclone } from "../../../archiver/store/rclone";
+import { rclone } from "../../../backup-restore/store/rclone";
 import { step } from "../../support/shell/backup-step";
 
 const UNKNOWN_CA = "tls: failed to verify certificate: x509: certificate signed by unknown authority";

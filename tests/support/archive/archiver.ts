@@ -8,7 +8,7 @@ import * as path from "path";
 
 import { buildSync } from "esbuild";
 
-import type { ArchiveStatus } from "../../../archiver/contract";
+import type { ArchiveStatus } from "../../../backup-restore/contract";
 import { POD_CONSTANTS } from "../../../components/etcd-cluster/contract/shared-constants";
 import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
 import { collect, type Outcome } from "../../../tools/support/run";

@@ -1,7 +1,13 @@
 // The files of a history that spans days, as the archiver would have named them.
-import { loginsPath, newHistory, segmentPath, type History, type Reason } from "../../../archiver/catalogue/histories";
-import { formatPointName } from "../../../archiver/catalogue/names";
-import { pack, sha256 } from "../../../archiver/contents/segments";
+import {
+    loginsPath,
+    newHistory,
+    segmentPath,
+    type History,
+    type Reason,
+} from "../../../backup-restore/catalogue/histories";
+import { formatPointName } from "../../../backup-restore/catalogue/names";
+import { pack, sha256 } from "../../../backup-restore/contents/segments";
 
 export class GeneratedHistory {
     readonly history: History;

@@ -4,9 +4,9 @@ import type { Server } from "net";
 import * as os from "os";
 import * as path from "path";
 
-import { OPERATIONS, type Listing } from "../../../archiver/store/operations";
-import type { Context } from "../../../archiver/store/rclone";
-import { serveStore } from "../../../archiver/store/server";
+import { OPERATIONS, type Listing } from "../../../backup-restore/store/operations";
+import type { Context } from "../../../backup-restore/store/rclone";
+import { serveStore } from "../../../backup-restore/store/server";
 
 export interface MemoryStore {
     /** By their path below the cluster's name. */

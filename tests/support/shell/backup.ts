@@ -9,7 +9,7 @@ import type { AddressInfo } from "net";
 import * as path from "path";
 import { promisify } from "util";
 
-import type { ListedBackup } from "../../../archiver/contract";
+import type { ListedBackup } from "../../../backup-restore/contract";
 import type { EtcdBackupS3 } from "../../../components";
 import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
 import { storeEnvironment } from "../../../components/etcd-cluster/resources/backup/store";

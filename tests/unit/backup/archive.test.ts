@@ -1,10 +1,10 @@
 // Continuous backups: their settings and pods, the names in the store, retention, and what the doctor says.
 import assert from "node:assert/strict";
 
-import { groupHistories } from "../../../archiver/catalogue/histories";
-import { findWindows } from "../../../archiver/catalogue/windows";
-import { Bases } from "../../../archiver/record/bases";
-import { basesToKeep } from "../../../archiver/record/retention";
+import { groupHistories } from "../../../backup-restore/catalogue/histories";
+import { findWindows } from "../../../backup-restore/catalogue/windows";
+import { Bases } from "../../../backup-restore/record/bases";
+import { basesToKeep } from "../../../backup-restore/record/retention";
 import { relativeSelector } from "../../../cli/backups/archiver";
 import { shown } from "../../../cli/backups/key-text";
 import { archiveFinding } from "../../../cli/diagnosis/backups";

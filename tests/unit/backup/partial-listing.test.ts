@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 
 import * as fc from "fast-check";
 
-import { groupHistories, type Contents } from "../../../archiver/catalogue/histories";
-import { groupBackups } from "../../../archiver/catalogue/names";
-import { findWindows } from "../../../archiver/catalogue/windows";
-import { findInListing } from "../../../archiver/choice/choose";
-import { listAround, listOutline, type Archive } from "../../../archiver/contents/archive";
-import { fetchAllUsable } from "../../../archiver/contents/usable";
-import { candidateBases } from "../../../archiver/replay/point";
-import { parseTarget } from "../../../archiver/replay/target";
+import { groupHistories, type Contents } from "../../../backup-restore/catalogue/histories";
+import { groupBackups } from "../../../backup-restore/catalogue/names";
+import { findWindows } from "../../../backup-restore/catalogue/windows";
+import { findInListing } from "../../../backup-restore/choice/choose";
+import { listAround, listOutline, type Archive } from "../../../backup-restore/contents/archive";
+import { fetchAllUsable } from "../../../backup-restore/contents/usable";
+import { candidateBases } from "../../../backup-restore/replay/point";
+import { parseTarget } from "../../../backup-restore/replay/target";
 import { GeneratedHistory } from "../../support/archive/generated";
 import { useMemoryStore } from "../../support/archive/memory-store";
 

@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import * as fc from "fast-check";
 
 import { decode, messageType } from "../../../etcd-client/messages";
-import { Leases } from "../../../archiver/replay/leases";
-import { Replayer } from "../../../archiver/replay/replayer";
-import { Wave } from "../../../archiver/replay/transactions";
+import { Leases } from "../../../backup-restore/replay/leases";
+import { Replayer } from "../../../backup-restore/replay/replayer";
+import { Wave } from "../../../backup-restore/replay/transactions";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- decoded messages */
 class Etcd {

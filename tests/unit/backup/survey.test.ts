@@ -1,7 +1,7 @@
 // The settings that the survey of the store suggests, against the component's own rules.
 import assert from "node:assert/strict";
 
-import { describeSettings } from "../../../archiver/commands/survey";
+import { describeSettings } from "../../../backup-restore/commands/survey";
 import { defaultQuota, volumeSizeFor } from "../../../components/etcd-cluster/settings/formats/database-quota";
 
 const GIBI = 2 ** 30;

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { PassThrough } from "stream";
 
 import { storedEvent } from "../../../etcd-client/messages";
-import { TooFarBehind, Watch } from "../../../archiver/record/watch";
+import { TooFarBehind, Watch } from "../../../backup-restore/record/watch";
 
 /** Watches a member that is at revision 50. Returns the times at which the watch claimed to be current, and how it ended. */
 async function watched(position: () => Promise<object>) {

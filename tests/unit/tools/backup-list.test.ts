@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "child_process";
 
-import type { ListedBackup } from "../../../archiver/contract";
+import type { ListedBackup } from "../../../backup-restore/contract";
 import { all, query, resolvePoint } from "../../../cli/backups/archiver";
 import { startReader } from "../../../cli/backups/reader";
 import { backupTable } from "../../../cli/backups/table";

@@ -14,7 +14,7 @@ const POLICY_MANIFESTS = ["stacks/policy/PulumiPolicy.yaml", "stacks/policy/pack
 
 /** Writes the product's directories into `output`, and replaces those of an earlier build. */
 export function compile(output: string): void {
-    for (const directory of ["archiver", "cli", "components", "etcd-client", "stacks"]) {
+    for (const directory of ["backup-restore", "cli", "components", "etcd-client", "stacks"]) {
         fs.rmSync(path.join(output, directory), { recursive: true, force: true });
     }
     const project = path.join(__dirname, "tsconfig.package.json");

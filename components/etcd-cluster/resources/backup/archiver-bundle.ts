@@ -1,4 +1,4 @@
-/** Packs archiver/ into one file, and ships it like the scripts: in an immutable ConfigMap that is named after its content. */
+/** Packs backup-restore/ into one file, and ships it like the scripts: in an immutable ConfigMap that is named after its content. */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as esbuild from "esbuild";
 import { createRequire } from "module";
@@ -13,8 +13,8 @@ let files: Scripts | undefined;
 export function bundle(): Scripts {
     files ??= {
         "archiver/main.js": (createRequire(__filename)("esbuild") as typeof esbuild).buildSync({
-            entryPoints: [path.join(__dirname, "../../../../archiver/main")],
-            // A Pulumi package has its dependencies in components/, where archiver/ would not look for them.
+            entryPoints: [path.join(__dirname, "../../../../backup-restore/main")],
+            // A Pulumi package has its dependencies in components/, where backup-restore/ would not look for them.
             nodePaths: createRequire(__filename).resolve.paths("protobufjs")!,
             bundle: true,
             platform: "node",

@@ -1,8 +1,8 @@
-/** The containers that the archiver and a restore from the archive share. Both run archiver/, and only the courier has the store's credentials. */
+/** The containers that the archiver and a restore from the archive share. Both run backup-restore/, and only the courier has the store's credentials. */
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import { ARCHIVER_SCRIPT } from "../../../../archiver/contract";
+import { ARCHIVER_SCRIPT } from "../../../../backup-restore/contract";
 import { initContainers, scriptCommand } from "../pods/pod";
 import type { Variables } from "../pods/variables";
 import { etcdImageContainer, storeContainer, type RestoringOptions, type StoreOptions } from "./store-pod";

@@ -2,7 +2,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { LISTING_CONTAINER } from "../../../../archiver/contract";
+import { LISTING_CONTAINER } from "../../../../backup-restore/contract";
 import { namesOf } from "../../names";
 import type { Options } from "../../settings/options";
 import { OLDEST_MAJOR } from "../../util/node-version";
@@ -61,7 +61,7 @@ export function storeCheckJob(options: Options, token: pulumi.Input<string>): k8
 }
 
 /**
- * The Job in which `etcd-cluster` reads the store without an archiver (archiver/commands/idle.ts). It stays suspended,
+ * The Job in which `etcd-cluster` reads the store without an archiver (backup-restore/commands/idle.ts). It stays suspended,
  * and the command runs a copy of it. A PodTemplate would do too, but the role `admin` may not create one.
  * It does not depend on the members, so it exists in a new stack whose restore has failed.
  */

@@ -2,7 +2,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { ARCHIVER_SCRIPT } from "../../../../archiver/contract";
+import { ARCHIVER_SCRIPT } from "../../../../backup-restore/contract";
 import { namesOf } from "../../names";
 import type { Options } from "../../settings/options";
 import { JOB_KEYS } from "../pods/job-pod";

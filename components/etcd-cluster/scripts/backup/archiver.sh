@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs a command of the archiver's program (see archiver/contract.ts), with the paths and addresses that the scripts use.
+# Runs a command of the archiver's program (see backup-restore/contract.ts), with the paths and addresses that the scripts use.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Downloads and unpacks one snapshot for archiver/contents/base.ts, which chooses it and checks its hash.
+# Downloads and unpacks one snapshot for backup-restore/contents/base.ts, which chooses it and checks its hash.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}

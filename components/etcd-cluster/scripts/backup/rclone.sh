@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs rclone with the store's credentials, for archiver/store/.
+# Runs rclone with the store's credentials, for backup-restore/store/.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Keeps a new stack from starting empty beside its own backups. Its pods do not bootstrap until the cluster state has the key `surveyed`.
 # The rollout has no credentials for the store, so it resumes a suspended Job, which records its finding in an annotation of its own
-# and suspends itself; see archiver/commands/survey.ts. A cluster that has data never runs that Job.
+# and suspends itself; see backup-restore/commands/survey.ts. A cluster that has data never runs that Job.
 
 SURVEY_JOB=$SET_NAME-backup-survey
 SURVEY_SECONDS=${SURVEY_SECONDS:-300}     # for the survey's pod to pull its images, mount its volume and read the store

@@ -1,5 +1,5 @@
 /** What `recoverSnapshot` selects. */
-import { parseBackupName } from "../../../../archiver/contract";
+import { parseBackupName } from "../../../../backup-restore/contract";
 import { parseTime } from "../values/times";
 
 /** The name of a source, and the ID of the cluster whose data it replaces; see scripts/backup/lib/approval.sh. */

@@ -1,7 +1,7 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
 # The safety copy is the database that a rollback replaces. The target member keeps it on its volume (member/data.sh), and it becomes a
-# safety backup while the restored cluster already serves. archiver/commands/safety.ts runs the steps of that backup in SAFETY_DIR.
+# safety backup while the restored cluster already serves. backup-restore/commands/safety.ts runs the steps of that backup in SAFETY_DIR.
 #
 # The old members are gone by then, so their hash is taken before the writes stop. It is claimed together with the request, and any
 # later pod can finish the backup. Without a store, the command saves the copy to a local file.
