@@ -1,5 +1,5 @@
 /**
- * All that `etcd-cluster` and the component may know of the archiver: its queries, and the names of backups and points. A query runs as
+ * All that `etcd-cluster` and the component may know of this program: the steps of a backup, its queries, and the names of backups and points. A query runs as
  * `archiver.sh QUERY ARGS...`, and prints each result as a line of JSON. Keys and values are in base64, and times in milliseconds.
  */
 import type { KeyChange } from "../etcd-client/key-changes";
@@ -15,6 +15,38 @@ export const ARCHIVER_SCRIPT = "backup/archiver.sh";
 
 /** The container that answers queries in a copy of the Job NAME-backup-list, where no archiver runs. */
 export const LISTING_CONTAINER = "list-backups";
+
+/**
+ * The steps of a backup, in order, and whose credentials each needs. In a backup's pod, each is a container of that name. The archiver
+ * and a restore run the same steps in their two containers.
+ */
+export const BACKUP_STEPS = [
+    { name: "save", needs: "members" },
+    { name: "copy", needs: "store" },
+    { name: "verify", needs: "members" },
+    { name: "publish", needs: "store" },
+] as const;
+
+export type BackupStep = (typeof BACKUP_STEPS)[number]["name"];
+
+/** The data of the ConfigMap `NAME-backup`. */
+export interface BackupResults {
+    /** The UID of the Job that last started a step, and that step. */
+    running?: string;
+    /** The path of the newest verified backup, and the UID of the Job that took it. */
+    proven?: string;
+    "proven-run"?: string;
+    /** When its snapshot was taken, in RFC 3339 format and as a Unix time. */
+    "proven-taken"?: string;
+    "proven-time"?: `${number}`;
+    /** In bytes. */
+    "proven-size"?: `${number}`;
+    "proven-revision"?: `${number}`;
+    /** The last failure as `CAUSE: TEXT`, the UID of its Job, and its Unix time. */
+    failed?: string;
+    "failed-run"?: string;
+    "failed-time"?: `${number}`;
+}
 
 export interface Queries {
     /** Oldest first. A month may have a thousand bases, so `newest` lists only the last one of each cluster ID. */

@@ -1,7 +1,9 @@
 /**
- * The program that reads the store, and writes the continuous backups. The component packs it into one file, which runs in the official Node.js image.
+ * The program that takes, verifies, lists, expires and fetches backups, and runs the archiver. The component packs it into one file, which runs in the official Node.js image.
  * It imports nothing from outside this directory but Node.js and etcd-client/.
  */
+import { backup } from "./commands/backup";
+import { check } from "./commands/check";
 import { courier } from "./commands/courier";
 import { idle, keepAwake } from "./commands/idle";
 import { printHistory } from "./commands/history";
@@ -10,7 +12,7 @@ import { printBackups, printPoint, printWindows } from "./commands/queries";
 import { record } from "./commands/record";
 import { restore } from "./commands/restore";
 import { survey } from "./commands/survey";
-import { END, EXIT_NOT_RESTORABLE, type Queries, type Query } from "./contract";
+import { END, EXIT_NOT_RESTORABLE, type BackupStep, type Queries, type Query } from "./contract";
 import { NotRestorable } from "./replay/target";
 import { reportWaits } from "./store/client";
 import { errorMessage, log } from "./support";
@@ -25,7 +27,11 @@ const QUERIES: { [Q in Query]: (...args: Queries[Q]["args"]) => Promise<void> } 
 const COMMANDS = { ...QUERIES, restore, survey } as Record<string, (...args: string[]) => Promise<void>>;
 
 const [name = "", ...args] = process.argv.slice(2);
-if (name === "record") {
+if (name === "backup") {
+    void backup(args[0] as BackupStep);
+} else if (name === "check") {
+    void check();
+} else if (name === "record") {
     record();
 } else if (name === "courier") {
     courier();

@@ -64,6 +64,10 @@ export class Connection {
         this.session.destroy();
     }
 
+    [Symbol.dispose](): void {
+        this.close();
+    }
+
     async call<M extends Method>(method: M, request: object = {}, timeout = CALL_TIMEOUT_MS): Promise<Responses[M]> {
         try {
             return await this.callOnce(method, request, timeout);

@@ -44,7 +44,7 @@ message Member { string name = 2; repeated string peerUrls = 3; repeated string 
 message MemberListResponse { repeated Member members = 2; }
 message HashKVRequest { int64 revision = 1; }
 message HashKVResponse { Header header = 1; uint32 hash = 2; int64 compactRevision = 3; }
-message StatusResponse { Header header = 1; string version = 2; int64 dbSize = 3; }
+message StatusResponse { Header header = 1; string version = 2; int64 dbSize = 3; uint64 leader = 4; repeated string errors = 8; }
 message SnapshotResponse { bytes blob = 3; }
 message AlarmMember { uint64 memberId = 1; int32 alarm = 2; }
 message AlarmRequest { int32 action = 1; uint64 memberId = 2; int32 alarm = 3; }
@@ -108,7 +108,8 @@ export interface Responses {
     "Lease/LeaseTimeToLive": { grantedTtl: string; lastKey: Buffer };
     "Cluster/MemberList": { members: { name: string; peerUrls: string[]; clientUrls: string[]; isLearner: boolean }[] };
     "Maintenance/HashKV": { header: Header; hash: number; compactRevision: string };
-    "Maintenance/Status": { header: Header; version: string; dbSize: string };
+    /** `errors` has the active alarms. */
+    "Maintenance/Status": { header: Header; version: string; dbSize: string; leader: string; errors: string[] };
     "Maintenance/Snapshot": { blob: Buffer };
     "Maintenance/Defragment": unknown;
     "Maintenance/Alarm": { alarms: { memberId: string; alarm: number }[] };

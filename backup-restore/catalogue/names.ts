@@ -1,6 +1,6 @@
 /**
  * The names and manifests of backups, which are a stored format. The component and `etcd-cluster` use this module too, so it imports
- * nothing. For the scripts, backup/lib/names.sh has the same rules.
+ * nothing.
  *
  *     CLUSTER-ID/TIME-REVISION-UID.db[.gz][.enc]     a snapshot
  *     CLUSTER-ID/TIME-REVISION-UID.json              its manifest, without which it is no backup
@@ -66,6 +66,8 @@ export function parseBackupName(text: string): string | undefined {
     const name = text.replace(EXTENSION, "");
     return parsePointName(name) && name;
 }
+
+export const isBase = ({ name }: Pick<Backup, "name">): boolean => parsePointName(name)!.id.startsWith(BASE_UID);
 
 export const byAge = (a: Moment, b: Moment): number => a.time - b.time || a.revision - b.revision;
 

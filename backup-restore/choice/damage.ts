@@ -7,8 +7,7 @@ import { fetchManifest, findDamage } from "../contents/usable";
 import { candidateBases } from "../replay/point";
 import { NotRestorable, pointAt, type Point } from "../replay/target";
 import { call } from "../store/client";
-import { StoreError } from "../store/wire";
-import { errorMessage } from "../support";
+import { Failure, errorMessage } from "../support";
 import { clusterIdOf, formatCandidate, ofClusters, windowEnds, type Candidate } from "./candidates";
 
 /** The failures that are about the source itself. After any other, such as an outage of the store, the same source may still work. */
@@ -22,7 +21,7 @@ export async function offeringPreceding<T>(
     try {
         return await load();
     } catch (error) {
-        if (!(error instanceof Damage || (error instanceof StoreError && DAMAGED_FILE.includes(error.code)))) {
+        if (!(error instanceof Damage || (error instanceof Failure && DAMAGED_FILE.includes(error.code)))) {
             throw error;
         }
         const preceding = await findPreceding(ofClusters(archive, [clusterIdOf(found)]), found, error);
@@ -37,7 +36,7 @@ async function findPreceding(own: Archive, found: Candidate, error: Error): Prom
     const lastIntact = "history" in found && error instanceof BrokenSegment ? pointBefore(found, error) : undefined;
     // Unless the segments are at fault, every base that the replay tried has failed.
     const tried =
-        "history" in found && error instanceof StoreError && error.code !== "missing" ? candidateBases(found) : [];
+        "history" in found && error instanceof Failure && error.code !== "missing" ? candidateBases(found) : [];
     const failed = [found, ...tried].map(({ name }) => name);
     const isSound = (each: Candidate) =>
         "history" in each

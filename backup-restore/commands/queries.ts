@@ -2,15 +2,7 @@
 import { once } from "events";
 
 import { REASONS } from "../catalogue/histories";
-import {
-    BASE_UID,
-    byAge,
-    formatPointName,
-    formatStamp,
-    parsePointName,
-    type Backup,
-    type Moment,
-} from "../catalogue/names";
+import { byAge, formatPointName, formatStamp, isBase, type Backup, type Moment } from "../catalogue/names";
 import { findWindows } from "../catalogue/windows";
 import { choose } from "../choice/choose";
 import { isOwn } from "../choice/origin";
@@ -43,7 +35,6 @@ export const printBackups = (bases: "all" | "newest", ...clusterIds: string[]): 
     });
 
 function withoutOlderBases(backups: Backup[]): Backup[] {
-    const isBase = ({ name }: Backup) => parsePointName(name)!.id.startsWith(BASE_UID);
     const newest = new Map(backups.filter(isBase).map((base) => [base.clusterId, base]));
     return backups.filter((backup) => !isBase(backup) || newest.get(backup.clusterId) === backup);
 }

@@ -1,8 +1,7 @@
 /** `restore`: the source of a restore pod. It leaves an ordinary snapshot file, whether it downloads a backup or replays a point. */
-import { execFileSync } from "child_process";
 import * as fs from "fs";
-import { pipeline } from "stream/promises";
 
+import { receiveSnapshot, SNAPSHOT_WRITING } from "../../etcd-client/snapshot-stream";
 import { byAge, type Backup } from "../catalogue/names";
 import { choose, listNewestPoints, type Choice } from "../choice/choose";
 import { offeringPreceding } from "../choice/damage";
@@ -10,12 +9,12 @@ import { describePoint } from "../choice/origin";
 import { checkHash, withDownload } from "../contents/base";
 import { fetchManifest } from "../contents/usable";
 import type { ListedPoint } from "../contract";
+import { readEtcdVersion } from "../etcd/temporary";
 import { awaitFact, exitWhenEnded, readFact, recordFact } from "../facts";
 import { withPoint, type Rebuilt } from "../replay/point";
 import { NotRestorable } from "../replay/target";
 import { availableStores, call, inStore, reportWaits } from "../store/client";
-import { StoreError } from "../store/wire";
-import { log, errorMessage, MINUTE, variable, workPath } from "../support";
+import { Failure, log, errorMessage, MINUTE, variable, workPath } from "../support";
 import { serveSafetyBackup } from "./safety";
 
 /** Whether clients may have seen this revision decides where the revisions begin after a restore. */
@@ -52,7 +51,7 @@ async function fetchSource(): Promise<void> {
 
 /** The command takes `store` for a fault that may pass, and any other cause for a refusal. */
 function causeOf(error: unknown): string {
-    if (error instanceof StoreError) {
+    if (error instanceof Failure) {
         return ["key", "room"].includes(error.code) ? error.code : "store";
     }
     return error instanceof NotRestorable ? "choice" : "archive";
@@ -94,7 +93,7 @@ export async function chooseAndRecord(): Promise<Choice> {
 
 /** prepare.sh checks the version of any source, but the temporary etcd of a replay would crash on a newer base before that. */
 function refuseNewerBase({ name, etcdVersion = "" }: ListedPoint): void {
-    const own = /Version: (\S+)/.exec(execFileSync("etcd", ["--version"], { encoding: "utf8" }))![1]!;
+    const own = readEtcdVersion();
     const minorOf = (version: string) => Number(version.split(".")[1]);
     if (minorOf(etcdVersion) > minorOf(own)) {
         throw new NotRestorable(
@@ -135,16 +134,6 @@ function download(backup: Backup): Promise<void> {
 async function saveSnapshot({ etcd, replayer, caveats }: Rebuilt): Promise<string[]> {
     await replayer.compact(replayer.revision);
     await etcd.call("Maintenance/Defragment", {}, 20 * MINUTE);
-    const stream = etcd.stream("Maintenance/Snapshot");
-    stream.send({});
-    stream.end();
-    await pipeline(
-        async function* () {
-            for await (const { blob } of stream) {
-                yield blob;
-            }
-        },
-        fs.createWriteStream(workPath("snapshot.db")),
-    );
+    await receiveSnapshot(etcd, fs.createWriteStream(workPath("snapshot.db"), SNAPSHOT_WRITING));
     return caveats;
 }

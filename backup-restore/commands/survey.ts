@@ -2,12 +2,12 @@
  * `survey`: searches the store before a new stack's first start, for scripts/rollout/survey.sh. The finding is `empty`, `found: TEXT`
  * or `unreadable: TEXT`. This needs no login, so one container both runs the program and has the store's credentials.
  */
-import { execFileSync } from "child_process";
 import { setTimeout as sleep } from "timers/promises";
 
 import { choose, listNewestPoints } from "../choice/choose";
 import { describePoint } from "../choice/origin";
 import type { ListedPoint } from "../contract";
+import { patch } from "../kubernetes";
 import { list } from "../store/client";
 import { serveStore } from "../store/server";
 import { errorMessage, log, MINUTE, SECOND, variable } from "../support";
@@ -24,10 +24,8 @@ export async function survey(): Promise<void> {
     serveStore();
     const finding = await searchStore();
     log(finding);
-    const patch = { metadata: { annotations: { "etcd-cluster/finding": finding } }, spec: { suspend: true } };
-    const job = ["job", variable("JOB_NAME"), `--namespace=${variable("POD_NAMESPACE")}`];
-    const options = ["--field-manager=etcd-pods", "--type=merge", "--patch", JSON.stringify(patch)];
-    execFileSync("kubectl", ["patch", ...job, ...options], { timeout: MINUTE });
+    const change = { metadata: { annotations: { "etcd-cluster/finding": finding } }, spec: { suspend: true } };
+    await patch("job", variable("JOB_NAME"), change);
     process.exit(0);
 }
 

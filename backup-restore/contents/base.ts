@@ -1,13 +1,11 @@
 /** Downloads and checks the snapshot of a backup. A base is an ordinary backup. */
-import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
-import { pipeline } from "stream/promises";
 
 import type { Backup } from "../catalogue/names";
 import { call, clusterName, reporting } from "../store/client";
-import { inDirectory } from "../store/scripts";
-import { StoreError } from "../store/wire";
+import { Failure, sha256OfFile } from "../support";
+import { inDirectory, snapshotIn } from "../work-directory";
 import { fetchManifest } from "./usable";
 
 /** Runs `work` on the snapshot file, and deletes the file afterwards. */
@@ -22,12 +20,12 @@ export const withDownload = <T>(backup: Backup, work: (file: string) => Promise<
     inDirectory(async (directory) => {
         const { sha256, keyFingerprint } = (await fetchManifest(backup)) ?? {};
         if (!/^[0-9a-f]{64}$/.test(String(sha256))) {
-            throw new StoreError("manifest", `the manifest of ${backup.name} is missing, or has no SHA-256`);
+            throw new Failure("manifest", `the manifest of ${backup.name} is missing, or has no SHA-256`);
         }
         const file = path.join(backup.cluster ? "" : clusterName(), backup.files[1]!);
-        const fetching = call("fetch", { file, key: String(keyFingerprint ?? ""), directory });
+        const fetching = call("fetch", { file, keyFingerprint: String(keyFingerprint ?? ""), directory });
         await reporting(() => describeDownload(directory, backup.sizes[1]!), fetching);
-        return work(path.join(directory, "snapshot.db"));
+        return work(snapshotIn(directory));
     });
 
 /** rclone may write the parts of a file in any order, so this counts the blocks that have content. */
@@ -40,9 +38,7 @@ function describeDownload(directory: string, totalBytes: number): string {
 }
 
 export async function checkHash(backup: Backup, file: string): Promise<void> {
-    const hash = createHash("sha256");
-    await pipeline(fs.createReadStream(file, { highWaterMark: 1 << 20 }), hash);
-    if (hash.digest("hex") !== (await fetchManifest(backup))?.sha256) {
-        throw new StoreError("read-back", `${backup.files[1]!} does not match the SHA-256 in its manifest`);
+    if ((await sha256OfFile(file)) !== (await fetchManifest(backup))?.sha256) {
+        throw new Failure("read-back", `${backup.files[1]!} does not match the SHA-256 in its manifest`);
     }
 }

@@ -2,21 +2,30 @@
 import * as fs from "fs";
 
 import { Connection } from "../../etcd-client/connection";
-import { errorMessage, variable } from "../support";
+import { errorMessage, Failure, variable } from "../support";
 
-function connectTo(url: string): Promise<Connection> {
+export function connectTo(url: string): Promise<Connection> {
     const file = (name: string) => fs.readFileSync(variable(`ETCDCTL_${name}`));
     const tls = url.startsWith("https:") ? { ca: file("CACERT"), cert: file("CERT"), key: file("KEY") } : {};
     return Connection.open(url, logIn, tls);
 }
 
+/** It does not rely on the setting `auth`, because a backup before a change runs with the new settings and the old members. */
 async function logIn(connection: Connection): Promise<string> {
-    if (variable("AUTH") === "off") {
-        return "";
-    }
     // As in the scripts, trailing line breaks are not part of the password.
     const password = fs.readFileSync(variable("PASSWORD_FILE"), "utf8").replace(/\n+$/, "");
-    return (await connection.call("Auth/Authenticate", { name: "root", password })).token;
+    try {
+        return (await connection.call("Auth/Authenticate", { name: "root", password })).token;
+    } catch (error) {
+        if (errorMessage(error).includes("authentication failed")) {
+            const secret = `Secret ${variable("SET_NAME")}-root-password, or the one that rootPasswordSecret names`;
+            throw new Failure("login", `etcd rejects the root password in ${secret} (${errorMessage(error)})`);
+        }
+        if (errorMessage(error).includes("authentication is not enabled")) {
+            return "";
+        }
+        throw error;
+    }
 }
 
 let next = 0;
@@ -34,6 +43,9 @@ export async function connect(): Promise<Connection> {
             return connection;
         } catch (error) {
             connection?.close();
+            if (error instanceof Failure) {
+                throw error;
+            }
             if (!/ENOTFOUND/.test(errorMessage(error))) {
                 failure = `${url}: ${errorMessage(error)}`;
             }
@@ -53,4 +65,11 @@ function possibleUrls(): string[] {
 export async function withMember<T>(work: (etcd: Connection) => Promise<T>, url?: string): Promise<T> {
     const etcd = await (url === undefined ? connect() : connectTo(url));
     return work(etcd).finally(() => etcd.close());
+}
+
+/** The first client URL of each voter that has started, in the order of their names. */
+export async function fetchVoterUrls(etcd: Connection): Promise<string[]> {
+    const { members } = await etcd.call("Cluster/MemberList");
+    const voters = members.filter(({ isLearner }) => !isLearner).sort((a, b) => a.name.localeCompare(b.name));
+    return voters.flatMap(({ clientUrls }) => clientUrls[0] ?? []);
 }

@@ -1,9 +1,9 @@
 /** Takes a base when a history needs one. It runs the four steps of a backup in this pod, so the archiver creates no Job. */
 import { replayWork, type History } from "../catalogue/histories";
 import { listHistories } from "../contents/listing";
-import { call } from "../store/client";
-import { inDirectory, runStep } from "../store/scripts";
-import { DAY, formatTime, log, MINUTE, SECOND, Timer } from "../support";
+import { takeBackup } from "../steps/run";
+import { DAY, log, MINUTE, SECOND, Timer } from "../support";
+import { inDirectory } from "../work-directory";
 import { StoreLoss, fetchNewest } from "./audit";
 import type { Writer } from "./writer";
 
@@ -101,10 +101,6 @@ const takeBase = ({ id, clusterId }: History, reason: string): Promise<void> =>
     inDirectory(async (directory) => {
         // Bases are ordered by the time in their names, so that time must increase even if the clock was set back.
         const previous = (await listHistories(clusterId)).find((history) => history.id === id)?.bases.at(-1)?.time ?? 0;
-        const taken = previous > Date.now() ? formatTime(previous + SECOND).replace(".000", "") : "";
-        const env = { POD_UID: id, REASON: reason, TAKEN: taken };
-        await runStep("save", directory, env);
-        await call("step", { step: "copy", directory });
-        await runStep("verify", directory, env);
-        await call("step", { step: "publish", directory });
+        const notBefore = previous > Date.now() ? previous + SECOND : undefined;
+        await takeBackup(directory, { id, reason, isOrdinary: false, notBefore });
     });

@@ -1,5 +1,4 @@
 /** Watches the cluster through one member at a time, and decides which history its revisions belong to. */
-import * as fs from "fs";
 import { setTimeout as sleep } from "timers/promises";
 
 import type { Connection } from "../../etcd-client/connection";
@@ -11,9 +10,7 @@ import { earliestTime, readFirstIntact, TOLERANCE, UNANSWERED, type Revision } f
 import { fetchAuthRevision, LOGINS_INTERVAL, readLogins } from "../etcd/logins";
 import { connect } from "../etcd/members";
 import { call } from "../store/client";
-import { inDirectory } from "../store/scripts";
-import { StoreError } from "../store/wire";
-import { log, errorMessage, SECOND, Timer, LastError } from "../support";
+import { Failure, log, errorMessage, SECOND, Timer, LastError } from "../support";
 import { Backlog } from "./backlog";
 import { Clock } from "./clock";
 import { Outbox } from "./outbox";
@@ -81,7 +78,7 @@ export class Recorder {
                 await this.record(etcd);
             } catch (error) {
                 this.lastError.report(error);
-                const isShared = error instanceof StoreError && error.code === "shared";
+                const isShared = error instanceof Failure && error.code === "shared";
                 await sleep(isShared ? SHARED_PAUSE : etcd ? 0 : SECOND);
             }
             etcd?.close();
@@ -150,7 +147,7 @@ export class Recorder {
             await this.writer?.seal();
             this.gap = undefined;
             this.mustSkip = false;
-            await checkDirectory(clusterId);
+            await call("claim", { clusterId });
             this.writer = await this.resume(clusterId);
         }
         // Read the revision after listing the store, because a second archiver may still be uploading.
@@ -246,13 +243,6 @@ export class Recorder {
         }
     }
 }
-
-/** Throws if this cluster is a copy of the one that writes to the cluster ID's directory; see scripts/backup/lib/writer.sh. */
-const checkDirectory = (clusterId: string): Promise<void> =>
-    inDirectory(async (directory) => {
-        fs.writeFileSync(`${directory}/facts`, `cluster ${clusterId}\n`);
-        await call("step", { step: "check-writer", directory });
-    });
 
 /** Checks without a watch whether the members' history continues from this revision. If not, returns the reason. */
 async function detectBreakAfter({ revision, events }: Revision, etcd: Connection): Promise<Reason | undefined> {

@@ -7,7 +7,7 @@ import { withSnapshot } from "../../etcd-client/snapshot-file";
 import type { Backup } from "../catalogue/names";
 import { withBase } from "../contents/base";
 import { readRevisions } from "../contents/segments";
-import { inDirectory } from "../store/scripts";
+import { inDirectory } from "../work-directory";
 import { loadBestBase, progressReporter, type Progress } from "./point";
 import type { Point } from "./target";
 

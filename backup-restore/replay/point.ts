@@ -3,7 +3,7 @@ import type { Connection } from "../../etcd-client/connection";
 import type { Backup } from "../catalogue/names";
 import { findWindows } from "../catalogue/windows";
 import { readLogins } from "../etcd/logins";
-import { inDirectory } from "../store/scripts";
+import { inDirectory } from "../work-directory";
 import { errorMessage, SECOND, Timer } from "../support";
 import { fetchLoginWarnings } from "./logins";
 import { LeaseExpired, Replayer } from "./replayer";

@@ -1,4 +1,4 @@
-/** The store's client, for the container without credentials. Every failure of the store is a StoreError. */
+/** The store's client, for the container without credentials. Every failure of the store is a Failure. */
 import { AsyncLocalStorage } from "async_hooks";
 import { once } from "events";
 import * as fs from "fs";
@@ -6,13 +6,22 @@ import * as net from "net";
 import { setTimeout as sleep } from "timers/promises";
 
 import type { StoredFile } from "../catalogue/names";
-import { HOUR, MINUTE, SECOND, Timer, variable } from "../support";
+import type { BackupStep } from "../contract";
+import { Failure, HOUR, MINUTE, SECOND, Timer, variable } from "../support";
 import type { Listing, OPERATIONS, Upload } from "./operations";
-import { receiveItems, receiveMessages, send, courierPath, StoreError, type StoreName } from "./wire";
+import { receiveItems, receiveMessages, send, courierPath, type StoreName } from "./wire";
 
-type Name = keyof typeof OPERATIONS;
-type ResultOf<N extends Name> = ReturnType<(typeof OPERATIONS)[N]> extends AsyncIterable<infer T> ? T : never;
-type RequestOf<N extends Name> = Parameters<(typeof OPERATIONS)[N]>[0];
+/** Asks for a step of a backup that needs the store. `directory` is from `inDirectory`. */
+export interface StepRequest {
+    step: BackupStep;
+    directory: string;
+}
+
+type Operations = typeof OPERATIONS & { step: (request: StepRequest) => Promise<void> };
+type Name = keyof Operations;
+type ResultOf<N extends Name> =
+    ReturnType<Operations[N]> extends AsyncIterable<infer T> | Iterable<infer T> ? T : never;
+type RequestOf<N extends Name> = Parameters<Operations[N]>[0];
 
 const selected = new AsyncLocalStorage<StoreName>();
 
@@ -63,7 +72,7 @@ export async function call<N extends Name>(
     socket
         .on("error", () => {})
         .setTimeout(limit, () => {
-            failure = new StoreError(
+            failure = new Failure(
                 "timeout",
                 `the store has not answered for ${limit / SECOND} s. Check its endpoint, and the network path to it`,
             );
@@ -102,7 +111,7 @@ async function connect(milliseconds: number): Promise<net.Socket> {
         if (await once(socket, "connect").catch(() => undefined)) {
             return socket;
         } else if (timeout.isDue) {
-            throw new StoreError("unavailable", "the store's container is not running");
+            throw new Failure("unavailable", "the store's container is not running");
         }
     }
 }
@@ -127,7 +136,7 @@ export const read = async (file: StoredFile): Promise<Buffer> => requireContent(
 
 export function requireContent({ path }: StoredFile, content?: Buffer): Buffer {
     if (!content) {
-        throw new StoreError("missing", `${path} is no longer in the store`);
+        throw new Failure("missing", `${path} is no longer in the store`);
     }
     return content;
 }

@@ -2,16 +2,46 @@
  * The store's operations. They run in the courier, which has the credentials, and client.ts calls them by name. Each takes a request
  * and a context, and yields its results. Paths are relative to the store's directory for the cluster's name.
  */
-import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
 import { encryptionKeyId, withoutKey } from "../catalogue/histories";
 import type { StoredFile } from "../catalogue/names";
-import { MINUTE, variable, workPath } from "../support";
-import { rclone, refuseEscapes, remoteName, storeRoot, type Context, type LogEntry } from "./rclone";
-import { runStep } from "./scripts";
-import { StoreError } from "./wire";
+import { blaming, Failure, MINUTE, variable } from "../support";
+import { confine, snapshotIn } from "../work-directory";
+import { checkStore } from "./check";
+import { Directory } from "./directory";
+import { currentKey, findKey, readKeys, sealedRemote, type Key } from "./encryption";
+import {
+    IN_COLD_STORAGE,
+    isVolume,
+    rclone,
+    refuseEscapes,
+    remoteName,
+    runRclone,
+    storeRoot,
+    UNDECRYPTABLE,
+    type LogEntry,
+    type Options,
+} from "./rclone";
+import { downloadSnapshot, type PackedSnapshot } from "./snapshots";
+import { claimDirectory } from "./writer";
+
+/** The resources that server.ts provides for one request. */
+export interface Context {
+    /** An empty directory, which is deleted after the request. */
+    directory: string;
+    /** The content that the client sends. */
+    input: AsyncIterable<Buffer>;
+    /** Aborted when the client disconnects. */
+    signal: AbortSignal;
+}
+
+const onFiles = (verb: string): string => `${verb} files in ${remoteName("")}`;
+
+/** The name of an encrypted file of the archive has the fingerprint of its key. */
+const sealedWith = (key: Key | undefined, remote: string): NodeJS.ProcessEnv | undefined =>
+    key && sealedRemote(key, remote, `.${key.fingerprint}.enc`);
 
 export interface Listing {
     directory: string;
@@ -25,35 +55,40 @@ async function* list({ directory, depth = 1, only }: Listing, context: Context):
     const args = ["lsf", "--format=sp", "--recursive", ...scope, remoteName(directory)];
     const input = only?.map((name) => `/${name}/*`);
     try {
-        for await (const lines of rclone(context, "list", args, { input })) {
-            yield parseFiles(lines, directory);
-        }
+        yield* listFiles(args, directory, { signal: context.signal, input });
     } catch (error) {
-        if (!(error instanceof StoreError && error.code === "missing")) {
+        if (!(error instanceof Failure && error.code === "missing")) {
             throw error;
         }
         if (!(await detectRealDirectories(context))) {
             const cause = "the store answers 404. Check the bucket's name and the endpoint";
-            throw new StoreError("store", `cannot list files in ${remoteName("")}: ${cause}`);
+            throw new Failure("store", `cannot list files in ${remoteName("")}: ${cause}`);
         }
     }
 }
 
-const parseFiles = (lines: string, directory: string): StoredFile[] =>
-    Array.from(lines.matchAll(/^(-?\d+);(.+)$/gm), ([, size, name]) => ({
-        path: path.join(directory, name!),
-        size: Number(size),
-    }));
+/** Yields the files in batches, as rclone prints them. */
+async function* listFiles(args: string[], directory: string, options: Options): AsyncGenerator<StoredFile[]> {
+    const decoder = new TextDecoder();
+    let rest = "";
+    for await (const chunk of rclone(onFiles("list"), args, options)) {
+        const text = rest + decoder.decode(chunk, { stream: true });
+        const end = text.lastIndexOf("\n") + 1;
+        rest = text.slice(end);
+        yield Array.from(text.slice(0, end).matchAll(/^(-?\d+);(.+)$/gm), ([, size, name]) => ({
+            path: path.join(directory, name!),
+            size: Number(size),
+        }));
+    }
+}
 
 /** Yields what it can read of the backups of all clusters. Other directories of a volume or a bucket may be forbidden. */
 async function* listNeighbors(_: undefined, context: Context): AsyncGenerator<StoredFile[]> {
     const args = ["lsf", "--format=sp", "--recursive", "--files-only", "--include=/*/*/*.{db*,json}", storeRoot()];
     try {
-        for await (const lines of rclone(context, "list", args)) {
-            yield parseFiles(lines, "");
-        }
+        yield* listFiles(args, "", { signal: context.signal });
     } catch (error) {
-        if (!(error instanceof StoreError && (error.code === "missing" || FORBIDDEN.test(error.message)))) {
+        if (!(error instanceof Failure && (error.code === "missing" || FORBIDDEN.test(error.message)))) {
             throw error;
         }
     }
@@ -63,13 +98,13 @@ const FORBIDDEN = /\b403\b|Authorization|denied/i;
 
 /** Only a volume and Azure's hierarchical namespace lack a directory without files. A SAS may forbid listing its container. */
 async function detectRealDirectories(context: Context): Promise<boolean> {
-    if (path.isAbsolute(storeRoot())) {
+    if (isVolume()) {
         return true;
     }
     const container = variable("DESTINATION").split("/")[0]!;
     return (
         process.env.RCLONE_CONFIG_STORE_TYPE === "azureblob" &&
-        runToEnd(rclone(context, "list", ["lsf", "--dirs-only", container])).then(
+        runRclone(onFiles("list"), ["lsf", "--dirs-only", container], { signal: context.signal }).then(
             () => true,
             (error: Error) => FORBIDDEN.test(error.message),
         )
@@ -92,11 +127,16 @@ async function put({ target, patience = MINUTE, isRetry = false }: Upload, conte
     // From a file, rclone sends the checksum that a bucket with Object Lock requires.
     fs.mkdirSync(files);
     await fs.promises.writeFile(path.join(files, name), context.input);
-    const sealed = process.env.ENCRYPTED_WITH ? { key: "current", remote } : undefined;
-    const destination = sealed ? "sealed:" : remote;
+    const env = sealedWith(currentKey(), remote);
+    const destination = env ? "sealed:" : remote;
     const once = ["--retries=1", "--low-level-retries=1", `--timeout=${patience}ms`, `--contimeout=${patience}ms`];
     const copy = (...args: string[]) =>
-        runToEnd(rclone(context, "put", ["copy", ...once, ...args], { sealed, input: [name], timeout: MINUTE }));
+        runRclone(onFiles("put"), ["copy", ...once, ...args], {
+            signal: context.signal,
+            env,
+            input: [name],
+            timeout: MINUTE,
+        });
     const checkStored = async () => {
         const back = path.join(context.directory, "back");
         await copy("--no-traverse", "--files-from-raw=-", destination, back);
@@ -110,10 +150,6 @@ async function put({ target, patience = MINUTE, isRetry = false }: Upload, conte
         }
     }
 }
-
-const UNDECRYPTABLE =
-    /failed to authenticate decrypted block|bad magic string|too short to be encrypted|truncated block header/;
-const IN_COLD_STORAGE = /InvalidObjectState|restore first|archive tier|BlobArchived/;
 
 /** Whether the error is permanent and about this file alone. A segment in cold storage is intact, so it does not count. */
 const isUnreadable = ({ msg, object = "" }: LogEntry): boolean =>
@@ -135,10 +171,11 @@ async function* get(
     };
     for (const key of new Set(paths.map(encryptionKeyId))) {
         const names = paths.filter((file) => encryptionKeyId(file) === key).map(withoutKey);
-        const sealed = key ? { key, remote } : undefined;
+        const env = sealedWith(key ? findKey(key) : undefined, remote);
         const options = ["--no-traverse", "--transfers=8", "--buffer-size=0", "--files-from-raw=-"];
         const args = ["copy", ...options, key ? "sealed:" : remote, files];
-        const copy = (input: string[]) => runToEnd(rclone(context, "get", args, { input, sealed, onLog }));
+        const copy = (input: string[]) =>
+            runRclone(onFiles("get"), args, { signal: context.signal, input, env, onLog });
         await copy(names).catch(async (error: unknown) => {
             const others = names.filter((file) => !unreadable.has(file));
             if (others.length === names.length) {
@@ -158,66 +195,31 @@ async function* get(
 async function remove({ paths }: { paths: string[] }, context: Context): Promise<void> {
     refuseEscapes(paths);
     const args = ["delete", "--no-traverse", "--files-from-raw=-", remoteName("")];
-    await runToEnd(rclone(context, "delete", args, { input: paths, timeout: 20 * MINUTE }));
+    await runRclone(onFiles("delete"), args, { signal: context.signal, input: paths, timeout: 20 * MINUTE });
 }
 
-/** The fingerprints of the encryption keys that the Secret has now, as archive_fingerprint computes them. */
-async function* keys(): AsyncGenerator<string> {
-    const directory = path.join(process.env.SECRETS_DIR ?? "/secrets", "backup-key");
-    const names = fs.existsSync(directory) ? fs.readdirSync(directory) : [];
-    for (const file of names.map((name) => path.join(directory, name))) {
-        if (!path.basename(file).startsWith(".") && fs.statSync(file, { throwIfNoEntry: false })?.isFile()) {
-            const key = (await fs.promises.readFile(file, "latin1")).replace(/[\r\n]/g, "");
-            yield createHash("sha256").update(key, "latin1").digest("hex").slice(0, 16);
-        }
-    }
+/** The fingerprints of the encryption keys that the Secret has now. */
+function* keys(): Generator<string> {
+    yield* readKeys().map(({ fingerprint }) => fingerprint);
 }
 
-const STEPS = ["check", "check-writer", "copy", "publish"] as const;
-
-interface StepRequest {
-    step: (typeof STEPS)[number];
-    /** The step's work directory, from `inDirectory`. */
-    directory: string;
-}
-
-/** Runs a step of a backup. It is not aborted if the client disconnects, so it leaves no partial upload. */
-async function step({ step, directory }: StepRequest): Promise<void> {
-    const env = {
-        RESULTS_NAME: process.env.BASE_RESULTS ?? "",
-        // The archiver decides which of its bases to delete, and a safety backup must not expire the rollback's source.
-        ...(step === "check" ? { BEFORE_ROLLBACK: "yes" } : { RETENTION: "bucket" }),
-        // Only a scheduled backup may resume that Job.
-        VOLUME_JOB: "",
-    };
-    if (!STEPS.includes(step)) {
-        throw new StoreError("refused", `${step} is no step of this container`);
-    }
-    await runStep(step, workPath("archiver", path.basename(directory)), env);
-}
-
-interface FetchRequest {
-    /** The snapshot's path from the store's root. */
-    file: string;
-    /** The fingerprint of its encryption key, or "". */
-    key: string;
-    /** The directory for snapshot.db, from `inDirectory`. */
-    directory: string;
-}
-
-/** Downloads and unpacks a snapshot. */
-async function fetch({ file, key, directory }: FetchRequest): Promise<void> {
+/** Downloads and unpacks a snapshot into a directory of `inDirectory`. `file` is its path from the store's root. */
+async function fetch(
+    { file, keyFingerprint, directory }: PackedSnapshot & { directory: string },
+    { signal }: Context,
+): Promise<void> {
     refuseEscapes([file]);
-    const env = { BACKUP_FILE: file, KEY_FINGERPRINT: key, RESULTS_NAME: "" };
-    await runStep("fetch", workPath("archiver", path.basename(directory)), env);
+    const from = new Directory(`${storeRoot()}${path.dirname(file)}`, { signal });
+    const packed = { file: path.basename(file), keyFingerprint };
+    await downloadSnapshot(from, packed, snapshotIn(confine(directory))).catch(blaming("store"));
 }
+
+/** Throws if this cluster is a copy of the one that writes to the directory of that cluster ID. */
+const claim = ({ clusterId }: { clusterId: string }, { directory, signal }: Context): Promise<void> =>
+    claimDirectory(new Directory(remoteName(clusterId), { signal }), directory);
+
+const check = (_: undefined, { directory, signal }: Context): Promise<void> => checkStore(directory, signal);
 
 const stop = (): Promise<void> => process.exit(0);
 
-async function runToEnd(output: AsyncIterator<string>): Promise<void> {
-    while (!(await output.next()).done) {
-        // Only a listing prints anything.
-    }
-}
-
-export const OPERATIONS = { list, listNeighbors, put, get, fetch, delete: remove, keys, step, stop };
+export const OPERATIONS = { list, listNeighbors, put, get, fetch, delete: remove, keys, claim, check, stop };

@@ -1,23 +1,18 @@
-/** Runs rclone with the store's credentials. A script loads them for each call, so a rotated Secret needs no restart. */
-import { once } from "events";
+/** Runs rclone with the store's credentials, and turns its errors into codes. */
+import { spawn } from "child_process";
 import { createInterface } from "readline";
+import { buffer } from "stream/consumers";
 
-import { MINUTE, SECOND, variable } from "../support";
-import { readFailure, startScript } from "./scripts";
-import { StoreError } from "./wire";
+import { Failure, MINUTE, SECOND, variable } from "../support";
+import { rcloneEnvironment } from "./credentials";
 
-/** rclone's exit code if a directory does not exist. */
-const NOT_FOUND = 3;
-
-/** The resources that server.ts provides for one request. */
-export interface Context {
-    /** An empty directory, which is deleted after the request. */
-    directory: string;
-    /** The content that the client sends. */
-    input: AsyncIterable<Buffer>;
-    /** Aborted when the client disconnects. */
-    signal: AbortSignal;
-}
+/** rclone's exit codes if a directory or a file does not exist. */
+const NOT_FOUND = [3, 4];
+const FULL =
+    /no space left|disk quota exceeded|file too big for remaining|QuotaExceeded|StorageFull|InsufficientStorage|StatusCode: 507/i;
+export const UNDECRYPTABLE =
+    /failed to authenticate decrypted block|bad magic string|too short to be encrypted|truncated block header/;
+export const IN_COLD_STORAGE = /InvalidObjectState|restore first|archive tier|BlobArchived/;
 
 /** A line of rclone's log. `object` is the path of the file that it is about. */
 export interface LogEntry {
@@ -25,11 +20,13 @@ export interface LogEntry {
     object?: string;
 }
 
-interface Options {
+export interface Options {
+    /** Stops rclone. It first aborts a multipart upload, whose parts the bucket would keep without listing them. */
+    signal?: AbortSignal;
     /** Lines for standard input. */
     input?: string[];
-    /** Makes the remote `sealed:` show the files in `remote` decrypted. `key` is a fingerprint, or `current`. */
-    sealed?: { key: string; remote: string };
+    /** Further variables, such as those of `sealedRemote`. */
+    env?: NodeJS.ProcessEnv;
     timeout?: number;
     onLog?: (entry: LogEntry) => void;
 }
@@ -37,11 +34,13 @@ interface Options {
 /** The directory that holds a directory for each cluster name. It ends with a slash. */
 export const storeRoot = (): string => variable("DESTINATION").replace(/\/?$/, "/");
 
+export const isVolume = (): boolean => storeRoot().startsWith("/");
+
 /** Throws if a path leads out of the directory that it is relative to. */
 export function refuseEscapes(paths: string[]): void {
     const outside = paths.find((each) => /(^|\/)\.\.(\/|$)|[\r\n]/.test(each));
     if (outside !== undefined) {
-        throw new StoreError("refused", `${outside} is outside this cluster's directory`);
+        throw new Failure("refused", `${outside} is outside this cluster's directory`);
     }
 }
 
@@ -52,38 +51,42 @@ export function remoteName(directory: string): string {
     return directory === "" ? root : `${root}/${directory}`;
 }
 
-/** Yields rclone's output in chunks of whole lines. `verb` names the operation in error messages. */
-export async function* rclone(
-    { directory, signal }: Context,
-    verb: string,
-    args: string[],
-    { input = [], sealed, timeout = 10 * MINUTE, onLog }: Options = {},
-): AsyncGenerator<string> {
-    const all = [sealed?.key ?? "", sealed?.remote ?? "", "--use-json-log", ...args];
-    const child = startScript("rclone", directory, all, { RESULTS_NAME: "" }, { timeout, signal });
-    const closed = once(child, "close").catch(() => [null]);
+/** Yields rclone's output. Its failure says "cannot ACTION", and has the code `timeout`, `full`, `missing` or `store`. */
+export async function* rclone(action: string, args: string[], options: Options = {}): AsyncGenerator<Buffer> {
+    const { signal, input = [], env, timeout = 10 * MINUTE, onLog } = options;
+    signal?.throwIfAborted();
+    const child = spawn("rclone", ["--config=", "--use-json-log", ...args], {
+        env: { ...rcloneEnvironment(), ...env },
+        timeout,
+        signal,
+    });
     let lastError = "rclone gave no reason";
-    let rest = "";
+    let isFull = false;
+    child.on("error", ({ message }) => (lastError = message));
+    const closed = new Promise<number | null>((resolve) => child.once("close", resolve));
     createInterface({ input: child.stderr }).on("line", (line) => {
         const entry = parseLogEntry(line);
         if (entry) {
             lastError = entry.msg;
+            isFull ||= FULL.test(entry.msg);
             onLog?.(entry);
         }
     });
     child.stdin.on("error", () => {}).end(input.map((line) => `${line}\n`).join(""));
-    for await (const chunk of child.stdout.setEncoding("utf8") as AsyncIterable<string>) {
-        const end = chunk.lastIndexOf("\n") + 1;
-        yield end > 0 ? rest + chunk.slice(0, end) : "";
-        rest = end > 0 ? chunk.slice(end) : rest + chunk;
+    yield* child.stdout;
+    const status = await closed;
+    signal?.throwIfAborted();
+    if (child.killed) {
+        throw new Failure("timeout", `cannot ${action}: rclone timed out after ${timeout / SECOND} s`);
     }
-    const [status] = (await closed) as [number | null];
     if (status !== 0) {
-        const reason = child.killed ? `rclone timed out after ${timeout / SECOND} s` : withAdvice(shorten(lastError));
-        const code = child.killed ? "timeout" : status === NOT_FOUND ? "missing" : "store";
-        throw readFailure(directory) ?? new StoreError(code, `cannot ${verb} files in ${remoteName("")}: ${reason}`);
+        const code = isFull ? "full" : NOT_FOUND.includes(status!) ? "missing" : "store";
+        throw new Failure(code, `cannot ${action}: ${withAdvice(shorten(lastError))}`);
     }
 }
+
+/** Like `rclone`, for output that fits into memory. */
+export const runRclone = (...args: Parameters<typeof rclone>): Promise<Buffer> => buffer(rclone(...args));
 
 function parseLogEntry(line: string): LogEntry | undefined {
     try {
@@ -94,7 +97,7 @@ function parseLogEntry(line: string): LogEntry | undefined {
     }
 }
 
-/** Must match store_error in scripts/backup/lib/store.sh. */
+/** The advice comes first, because the results and events cut a long message. */
 function withAdvice(error: string): string {
     if (/PermanentRedirect|AuthorizationHeaderMalformed|IllegalLocationConstraint/.test(error)) {
         return `set s3.region to the region of the bucket: ${error}`;

@@ -2,17 +2,17 @@
 import * as fs from "fs";
 import * as net from "net";
 
-import { errorMessage } from "../support";
-import { OPERATIONS } from "./operations";
-import type { Context } from "./rclone";
-import { receiveItems, receiveMessages, send, courierPath, StoreError, type Message, type StoreName } from "./wire";
+import { Failure, errorMessage } from "../support";
+import { OPERATIONS, type Context } from "./operations";
+import { receiveItems, receiveMessages, send, courierPath, type Message, type StoreName } from "./wire";
 
-type Operation = (request: unknown, context: Context) => AsyncIterable<unknown> | Promise<void>;
+type Operation = (request: never, context: Context) => AsyncIterable<unknown> | Iterable<unknown> | Promise<void>;
 
 /** All that the courier of a source does, whatever its credentials would allow. */
 const READ_ONLY = ["list", "listNeighbors", "get", "fetch", "keys", "stop"];
 
-export function serveStore(store: StoreName = "own"): net.Server {
+/** `more` has the operations that a higher layer adds. */
+export function serveStore(store: StoreName = "own", more: Record<string, Operation> = {}): net.Server {
     // The work directory may hold files from before a container restart.
     fs.rmSync(courierPath(store), { recursive: true, force: true, maxRetries: 3 });
     fs.mkdirSync(courierPath(store), { recursive: true });
@@ -21,12 +21,13 @@ export function serveStore(store: StoreName = "own"): net.Server {
             void serve(
                 socket.on("error", () => {}),
                 store,
+                { ...OPERATIONS, ...more },
             ),
     );
     return server.listen(courierPath(store, "socket"));
 }
 
-async function serve(socket: net.Socket, store: StoreName): Promise<void> {
+async function serve(socket: net.Socket, store: StoreName, operations: Record<string, Operation>): Promise<void> {
     const messages = receiveMessages(socket);
     const gone = new AbortController();
     socket.once("close", () => gone.abort());
@@ -35,16 +36,16 @@ async function serve(socket: net.Socket, store: StoreName): Promise<void> {
     try {
         const { operation, request } = (await messages.next()).value as Message & { kind: "request" };
         if (store === "source" && !READ_ONLY.includes(operation)) {
-            throw new StoreError("refused", `the store of recoverStore is only read, so ${operation} is refused`);
+            throw new Failure("refused", `the store of recoverStore is only read, so ${operation} is refused`);
         }
         directory = fs.mkdtempSync(courierPath(store, "request-"));
         const context = { directory, input: receiveItems<Buffer>(messages), signal: gone.signal };
-        const results = (OPERATIONS[operation as keyof typeof OPERATIONS] as Operation)(request, context);
+        const results = operations[operation]!(request as never, context);
         for await (const item of results instanceof Promise ? await results.then(() => []) : results) {
             await send(socket, { kind: "item", item });
         }
     } catch (error) {
-        const code = error instanceof StoreError ? error.code : "internal";
+        const code = error instanceof Failure ? error.code : "internal";
         last = { kind: "error", code, message: errorMessage(error) };
     }
     await send(socket, last ?? { kind: "end" }).catch(() => {});

@@ -3,23 +3,13 @@ import type { Socket } from "net";
 import * as v8 from "v8";
 
 import { addPrefix, FrameReader } from "../../etcd-client/frames";
-import { workPath } from "../support";
+import { Failure, workPath } from "../support";
 
 /** The stack's own store, or the one of `recoverStore`. Each has a courier. */
 export type StoreName = "own" | "source";
 
 export const courierPath = (store: StoreName, name = ""): string =>
     workPath(store === "own" ? "courier" : "courier-source", name);
-
-/** `code` is `missing`, `timeout`, `refused`, `unavailable`, `internal`, or the cause of a backup's failure, such as `store` or `key`. */
-export class StoreError extends Error {
-    constructor(
-        readonly code: string,
-        message: string,
-    ) {
-        super(message);
-    }
-}
 
 /** The client sends a request, its input as items, and the end. The server answers with items, and then the end or an error. */
 export type Message =
@@ -55,8 +45,8 @@ export async function* receiveItems<T>(messages: AsyncIterator<Message>): AsyncG
             return;
         } else {
             throw message?.kind === "error"
-                ? new StoreError(message.code, message.message)
-                : new StoreError("unavailable", "the connection to the store's container ended early");
+                ? new Failure(message.code, message.message)
+                : new Failure("unavailable", "the connection to the store's container ended early");
         }
     }
 }

@@ -1,12 +1,12 @@
 /** Checks and uploads snapshot files. A stream through the API server can end early without an error, so hashes are compared. */
 import type { ChildProcess } from "child_process";
-import { createHash } from "crypto";
 import * as fs from "fs";
 import type { Writable } from "stream";
 import { pipeline } from "stream/promises";
 
 import { UPLOADED, RESERVE_BYTES, type UploadName } from "../../components/etcd-cluster/for-cli";
 import type { Connection } from "../../etcd-client/connection";
+import { hashSnapshot } from "../../etcd-client/snapshot-hash";
 import { receiveSnapshot, SNAPSHOT_WRITING } from "../../etcd-client/snapshot-stream";
 import { callArguments, type Cluster } from "../cluster/cluster";
 import { extractError, waitForExit, succeeding } from "../cluster/kubectl";
@@ -16,7 +16,6 @@ import { createPrivateFile } from "../support/private-file";
 import { Refusal } from "../terminal/errors";
 import { log, formatSize } from "../terminal/output";
 
-const HASH_BYTES = 32;
 const CHUNK_BYTES = 2 ** 20;
 const PROGRESS_MS = 10_000;
 
@@ -111,17 +110,9 @@ async function awaitTransfer(child: ChildProcess): Promise<void> {
 
 /** A snapshot ends with the SHA-256 of its content. Throws unless that matches. */
 export async function checkSnapshot(file: string, shownName = file): Promise<Snapshot> {
-    const { size } = fs.statSync(file);
-    if (size <= HASH_BYTES || size % 512 !== HASH_BYTES) {
-        throw new Refusal(`${shownName} has no hash at its end: it is truncated, or not an etcd snapshot.`);
+    const hashed = await hashSnapshot(file);
+    if ("problem" in hashed) {
+        throw new Refusal(`${shownName} ${hashed.problem}.`);
     }
-    const hash = createHash("sha256");
-    for await (const chunk of fs.createReadStream(file, { end: size - HASH_BYTES - 1, highWaterMark: CHUNK_BYTES })) {
-        hash.update(chunk as Buffer);
-    }
-    const stored = Buffer.concat(await fs.createReadStream(file, { start: size - HASH_BYTES }).toArray());
-    if (!hash.copy().digest().equals(stored)) {
-        throw new Refusal(`${shownName} is damaged: its content does not match its hash.`);
-    }
-    return { size, sha256: hash.update(stored).digest("hex") };
+    return hashed;
 }

@@ -1,5 +1,5 @@
 /** All that the command `etcd-cluster` uses of the component. Nothing here loads the Pulumi SDK, which takes seconds. */
-export type * from "./contract/backup-results";
+export type { BackupResults } from "../../backup-restore/contract";
 export type * from "./contract/cluster-state";
 export * from "./contract/entry-points";
 export * from "./contract/log-lines";

@@ -1,88 +1,11 @@
-// How a new backup.volume becomes writable: backup/lib/ownership.sh, its callers, and backup/own-volume.sh.
+// How a new backup.volume becomes writable: backup/gate.sh and backup/own-volume.sh.
 import assert from "node:assert/strict";
-import * as fs from "fs";
-import * as path from "path";
 
-import { CONTENT, COPY, SAVED, step } from "../support/shell/backup-step";
+import { step } from "../support/shell/backup-step";
 
 const FORBIDDEN = "KUBE_ERROR=forbidden; return 1";
 const patch = (suspend: boolean) =>
     `patch job volume --field-manager=etcd-pods --type=merge -p ${JSON.stringify({ spec: { suspend } })}`;
-
-for (const [script, outcome] of [
-    ["backup/check", [0, patch(false)]],
-    [
-        "backup/copy",
-        [
-            1,
-            patch(false),
-            "new-volume: the volume is new and not writable yet. Job volume is fixing that, so a later attempt should succeed",
-        ],
-    ],
-] as const) {
-    describe(`${script}.sh with a volume`, () => {
-        /** `denied` lists the permission tests that fail. They are stubbed, because root passes all of them. */
-        function run({
-            denied = "-w",
-            entries = [] as string[],
-            job = "volume",
-            kube = ":",
-            becomesWritable = false,
-            isSuspended = true,
-        }) {
-            const shell = step(script, SAVED).has("work/snapshot.db", CONTENT);
-            const volume = path.join(shell.folder, "volume");
-            ["", ...entries].forEach((name) => fs.mkdirSync(path.join(volume, name)));
-            const { status, out } = shell.with({ DESTINATION: volume, VOLUME_JOB: job }).run(`
-                exec 3>&1
-                permits() {
-                    case "$*" in
-                        '! -w '*) case '${denied}' in *-w*) return 0 ;; *) return 1 ;; esac ;;
-                        '-w '*) return ${becomesWritable ? 0 : 1} ;;
-                        '-r '*) case '${denied}' in *-r*) return 1 ;; *) return 0 ;; esac ;;
-                    esac
-                    [ "$@"
-                }
-                # A function cannot be named [, so the module is loaded again with the stub in its place.
-                sed 's/\\[ /permits /g' "$SCRIPTS_DIR/backup/lib/ownership.sh" >"$STATE_DIR/stubbed"
-                . "$STATE_DIR/stubbed"
-                event_emit() { :; }
-                kube() { if [ "$1" = get ]; then echo ${isSuspended}; else echo "$*" >&3; ${kube}; fi; }
-                delete_abandoned() { :; }
-                put_test_file() { echo writes; exit; }
-                store_put() { echo writes; exit; }
-                ${COPY}`);
-            return [status, ...out, shell.file("verdict")].filter((each) => each !== undefined);
-        }
-
-        it("resumes the Job that makes an empty volume writable, and writes nothing", () => {
-            assert.deepEqual(run({}), outcome);
-            assert.deepEqual(run({ entries: ["lost+found"] }), outcome);
-        });
-
-        it("continues if the volume becomes writable while this pod has it", () => {
-            assert.deepEqual(run({ becomesWritable: true }), [0, patch(false), "writes"]);
-        });
-
-        it("leaves the volume at once to a Job that is running already", () => {
-            assert.deepEqual(run({ isSuspended: false, becomesWritable: true }), outcome.toSpliced(1, 1));
-        });
-
-        it("never changes the ownership of a volume that is writable, unreadable or in use", () => {
-            for (const volume of [{ denied: "" }, { denied: "-w -r" }, { entries: [".other"] }, { job: "" }]) {
-                assert.deepEqual(run(volume), [0, "writes"], JSON.stringify(volume));
-            }
-        });
-
-        it("fails if that Job cannot be resumed", () => {
-            assert.deepEqual(run({ kube: FORBIDDEN }), [
-                1,
-                patch(false),
-                "store: cannot resume Job volume, which makes the empty volume writable: forbidden. If it was deleted, run pulumi up --refresh --target '**etcd:*:*Cluster**'",
-            ]);
-        });
-    });
-}
 
 describe("the backup before a change", () => {
     const required = ["BACKUP_JOB", "BEFORE_CHANGE", "RESULTS_NAME", "DESIRED_REPLICAS", "DESIRED_IMAGE"];

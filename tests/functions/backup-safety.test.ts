@@ -1,41 +1,13 @@
-// The safety copy of a rollback: backup/compare-target.sh before it, and backup/place.sh and member/for-cli/safety-copy.sh after it.
+// The safety copy of a rollback: backup/place.sh and member/for-cli/safety-copy.sh.
 import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 import { gunzipSync } from "zlib";
 
-import { clock, step } from "../support/shell/backup-step";
-import { Shell, voter } from "../support/shell/functions";
+import { step } from "../support/shell/backup-step";
+import { Shell } from "../support/shell/functions";
 
 const REQUEST = "1 nonce b.db";
-
-describe("comparing the target of a rollback", () => {
-    /** `hashes` has that of each member. The target is member 1. */
-    function compare(hashes: string) {
-        const shell = step("backup/compare-target", { target: "http://set-1.svc", size: "1" });
-        const { status } = shell.run(`${clock(1)}
-            etcd_read_members() { CLUSTER=a1 LIST='${[0, 1, 2].map((ordinal) => voter(ordinal)).join("\n")}'; }
-            query_etcd() { echo '[{"Status":{"version":"3.6.1"}}]'; }
-            compare_read_hash() {
-                HASH=$(echo ${hashes} | cut -d ' ' -f $(($(echo "$1" | cut -c 12) + 1))) COMPACTED=5 NEWEST=20 CTL_ERROR=down
-                [ "$HASH" != - ]
-            }
-            main`);
-        return [status, shell.file("work/comparison") ?? shell.file("verdict")] as const;
-    }
-
-    it("records the hash that a majority confirms", () =>
-        assert.deepEqual(compare("77 77 -"), [
-            0,
-            "cluster=a1 version=3.6.1 compared=20 compacted=5 hash=77 answered=2 agreed=2",
-        ]));
-
-    it("refuses a target that differs from the others, or that no quorum confirms", () => {
-        assert.match(compare("77 78 77").join(), /^1,hash: the data of \S+ differs .* Choose another member/);
-        assert.match(compare("- 77 -").join(), /^1,no-quorum: only 1 of 3/);
-        assert.match(compare("77 - 77").join(), /^1,no-quorum: \S+ does not answer: down/);
-    });
-});
 
 describe("the safety backup after a rollback", () => {
     const RECORD = "nonce store cluster=a1 version=../up hash=77";
@@ -72,7 +44,9 @@ describe("the safety backup after a rollback", () => {
     it("gets the copy, the writer's origin, and only the plain values of the record", () => {
         const { shell } = finish();
         assert.deepEqual(
-            ["snapshot.db", "origin", "facts"].map((name) => shell.file(`work/archiver/safety/${name}`)),
+            ["archiver/safety/snapshot.db", "origin", "archiver/safety/facts"].map((name) =>
+                shell.file(`work/${name}`),
+            ),
             ["data", "results", "cluster a1\nhash 77"],
         );
     });

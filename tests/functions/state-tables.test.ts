@@ -15,6 +15,13 @@ const codeIn = (paths: RegExp) =>
         .join("\n");
 const ALL_CODE = codeIn(/./);
 
+/** The program of backup-restore/, as contract-types.ts names a file. */
+const PROGRAM = "../../../backup-restore";
+const PROGRAM_CODE = fs
+    .globSync(path.join(__dirname, "../../backup-restore/**/*.ts"))
+    .map((file) => fs.readFileSync(file, "utf8"))
+    .join("\n");
+
 const unique = (names: string[]) => [...new Set(names)].sort();
 /** The first group of every match. */
 const captures = (text: string, pattern: RegExp) => unique([...text.matchAll(pattern)].map(([, name]) => name!));
@@ -76,7 +83,6 @@ const writtenKeys = unique(scripts.flatMap(keysWrittenBy));
 const readKeys = withOrdinalAsN(captures(ALL_CODE, /\bcluster_state_get "?([a-z][\w$-]*)/g));
 // The annotation `bootstrapped` belongs to the cluster-state ConfigMap.
 const annotations = captures(codeOf("lib/cluster-state.sh"), /\b(etcd-cluster\/(?!bootstrapped)[a-z-]+)/g);
-const resultKeys = jsonKeys(linesWith(ALL_CODE, /\bresults_write "/));
 const volumeFiles = filesIn("DATA_ROOT", ALL_CODE);
 
 const STATE_KEYS = keysOf(["cluster-state", "ClusterState"]);
@@ -89,10 +95,6 @@ describe("the contract's types", () => {
     it("have the request annotations that the scripts read, and the two that only rerun Jobs", () => {
         const unread = ["etcd-cluster/cluster-state", "etcd-cluster/storage-migration"];
         assertSameNames(keysOf(["requests", "PulumiRequest"]), [...annotations, ...unread]);
-    });
-
-    it("have the keys of the backup results", () => {
-        assertSameNames(keysOf(["backup-results", "BackupResults"]), resultKeys);
     });
 
     it("have the command's entry points", () => {
@@ -140,8 +142,8 @@ describe("scripts/README.md", () => {
         assert.doesNotMatch(ALL_CODE, /(\b(clock_\w+|file_write\w*|file_first_line)| -e) "\$SCRATCH_DIR/);
     });
 
-    it("lists the files in a backup's work directory", () => {
-        assertSameNames(filesUnder("Files in a backup's work directory"), filesIn("WORK_DIR", ALL_CODE));
+    it("lists the files in a restore's work directory", () => {
+        assertSameNames(filesUnder("Files in a restore's work directory"), filesIn("WORK_DIR", ALL_CODE));
     });
 });
 
@@ -186,7 +188,10 @@ describe("the names that outlive a release", () => {
 
     it("include the event reasons", () => {
         assertPinned(
-            captures(ALL_CODE, /\bevent_emit\w* (?:Normal|Warning) (\w+)/g),
+            captures(
+                ALL_CODE + PROGRAM_CODE,
+                /(?:\bevent_emit\w* (?:Normal|Warning) |"(?:Normal|Warning)", reason: ")(\w+)/g,
+            ),
             `Progress Waiting Failed Unprotected Restoring BackupProven BackupFailed DefragmentationFailed
             SafetyBackup WritesStopped Plan Count`,
         );
@@ -194,7 +199,7 @@ describe("the names that outlive a release", () => {
 
     it("include the fields of a backup manifest", () => {
         assertPinned(
-            jsonKeys(codeOf("backup/verify.sh")),
+            keysOf([`${PROGRAM}/steps/records`, "NewManifest"]),
             `file sha256 size revision hash compactRevision keys clusterId etcdVersion taken proven members agreed reason
             namespace stack storedSize keyFingerprint`,
         );
@@ -202,7 +207,7 @@ describe("the names that outlive a release", () => {
 
     it("include the keys of the backup results", () => {
         assertPinned(
-            resultKeys,
+            keysOf([`${PROGRAM}/contract`, "BackupResults"]),
             "running proven proven-run proven-taken proven-time proven-size proven-revision failed failed-run failed-time",
         );
     });

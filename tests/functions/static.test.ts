@@ -219,12 +219,7 @@ describe("every entry point", () => {
     });
 
     rule("has one default for each variable", entryPoints, (file) => {
-        // The check of the store has its own, shorter timeouts; backup-check.test.ts tests that they apply.
-        const ownCode = (each: string): string =>
-            each === "backup/check.sh"
-                ? codeOf(each).replaceAll(/\$\{STORE_(RETRIES|PAUSE):-\d+\}/g, "")
-                : codeOf(each);
-        const defaults = [...new Set(matches(loadedBy(file).map(ownCode).join("\n"), /\$\{[A-Z_]+:-\d+\}/g))];
+        const defaults = [...new Set(matches(loadedBy(file).map(codeOf).join("\n"), /\$\{[A-Z_]+:-\d+\}/g))];
         const variables = defaults.map((each) => each.slice(2, each.indexOf(":")));
         return variables.filter((variable, index) => variables.indexOf(variable) !== index);
     });

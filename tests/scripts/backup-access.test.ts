@@ -189,7 +189,7 @@ describe("access to the backup store", () => {
 
             environment().dns.publish(API, "127.0.0.1");
             const backup = await Backup.make(cluster, through(proxy.password), { KUBERNETES_SERVICE_HOST: API });
-            backup.pod.spec.image = imageWithKubectl();
+            backup.pod.spec.image = imageWithKubectl(backup.pod.spec.image);
             assert.equal(await backup.all(), undefined, backup.verdict);
             assert.deepEqual([...proxy.targets], [new URL(store.endpoint).host]);
             const results = namesOf(cluster.set).backup;

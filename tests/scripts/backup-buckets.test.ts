@@ -170,6 +170,12 @@ describe("the backup store", () => {
         await assertRestores(store, await Backup.take(cluster, store, elsewhere));
     });
 
+    it("takes a backup although a lifecycle rule has moved the writer's record to a cold storage class", async () => {
+        await Backup.take(cluster, store);
+        store.refuse(403, "InvalidObjectState", ({ method, url }) => method === "GET" && url!.includes("/writer"));
+        await assertRestores(store, await Backup.take(cluster, store));
+    });
+
     describe("is checked", () => {
         /** Asserts that the check fails for that reason within the given time. */
         async function assertReports(access: Access, why: RegExp, seconds = 30): Promise<void> {
@@ -191,7 +197,7 @@ describe("the backup store", () => {
             await assertReports(wrong("access-key-id"), /^store: cannot write to .*InvalidAccessKeyId/);
             await assertReports(wrong("secret-access-key"), /^store: cannot write to .*SignatureDoesNotMatch/);
             store.settings = { bucket: "missing" };
-            await assertReports(store, /^store: cannot write to store:missing\/some\/where: .*NoSuchBucket/);
+            await assertReports(store, /^store: cannot write to store:missing\/some\/where\S*: .*NoSuchBucket/);
         });
 
         it("for an AWS bucket in another region, which the archiver could not write to", async () => {
@@ -222,9 +228,9 @@ describe("the backup store", () => {
             const all = [...READ_AND_WRITE, "s3:DeleteObject"];
             for (const [missing, why] of [
                 ["s3:ListBucket", /^store: cannot list .*AccessDenied/],
-                ["s3:GetObject", /^store: cannot read from .*403/],
+                ["s3:GetObject", /^store: cannot read \S+ from .*403/],
                 ["s3:PutObject", /^store: cannot write to .*PutObject.*AccessDenied/],
-                ["s3:DeleteObject", /^store: cannot delete from .*AccessDenied.*set backup.retention to bucket$/],
+                ["s3:DeleteObject", /^store: cannot delete \S+ from .*AccessDenied.*set backup.retention to bucket$/],
             ] as const) {
                 await assertReports(await store.userWith(all.filter((action) => action !== missing)), why);
             }

@@ -102,7 +102,7 @@ describe("a compressed and encrypted backup", () => {
             "latest",
         );
         assert.ok(file, verdict);
-        assert.equal(sha256(fs.readFileSync(file)), backup.fact("sha256"));
+        assert.equal(sha256(fs.readFileSync(file)), backup.saved.sha256);
     });
 
     it("names the key that it needs when that key is missing", async () => {
@@ -159,7 +159,7 @@ describe("a compressed and encrypted backup", () => {
             gunzip snapshot.db.gz`;
         const env = { PATH: process.env.PATH, RCLONE_CONFIG: "" };
         execFileSync("sh", ["-ec", commands], { cwd, env, stdio: "pipe" });
-        assert.equal(sha256(fs.readFileSync(path.join(cwd, "snapshot.db"))), backup.fact("sha256"));
+        assert.equal(sha256(fs.readFileSync(path.join(cwd, "snapshot.db"))), backup.saved.sha256);
     });
 
     for (const [extension, env] of [
@@ -194,13 +194,14 @@ describe("a compressed and encrypted backup", () => {
         const old = await Backup.make(cluster, store);
         old.pod.spec.image = image;
         assert.equal(await old.all(), undefined, `${old.verdict}\n${old.pod.said}`);
-        const manifest = fs.readFileSync(store.file(old.folder, `${old.name}.json`), "utf8");
+        const name = `${old.fact("taken").replaceAll(/[-:]/g, "")}-${old.fact("revision")}-${old.fact("pod")}`;
+        const manifest = fs.readFileSync(store.file(backup.folder, `${name}.json`), "utf8");
         assert.doesNotMatch(manifest, /storedSize|namespace/);
 
         const { file, verdict, fact, restore } = await Backup.fetch(cluster, withKeys({ key: KEY }), "latest");
         assert.ok(file, verdict);
-        assert.match(fact("backup"), new RegExp(`^backup:${old.name}, revision \\d+ at .* \\(ID \\w+\\)$`));
-        assert.equal(sha256(fs.readFileSync(file)), sha256(fs.readFileSync(store.file(old.folder, `${old.name}.db`))));
+        assert.match(fact("backup"), new RegExp(`^backup:${name}, revision \\d+ at .* \\(ID \\w+\\)$`));
+        assert.equal(sha256(fs.readFileSync(file)), sha256(fs.readFileSync(store.file(backup.folder, `${name}.db`))));
         await restore.prepareAndPlace("0 word backup-word.db");
     });
 });

@@ -65,7 +65,7 @@ describe("restoring a backup", () => {
                 const backup = await Backup.make(cluster, store, { STACK: "prod" });
                 assert.equal(await backup.all(), undefined, backup.verdict);
                 name = backup.name;
-                const clusterId = backup.fact("cluster");
+                const clusterId = backup.saved.clusterId;
 
                 const stored = path.join(backup.folder, `${name}.db`);
                 const refused = async (wanted: string, of: string, why: RegExp) =>
@@ -155,8 +155,8 @@ describe("restoring from a bucket that two clusters of one name share", () => {
             const { name } = backup;
             return {
                 name,
-                time: backup.fact("taken"),
-                clusterId: backup.fact("cluster"),
+                time: backup.saved.taken,
+                clusterId: backup.saved.clusterId,
             };
         } finally {
             await cluster.destroy();

@@ -63,7 +63,7 @@ describe("a backup", () => {
         const leader = await cluster.leader();
         const backup = await Backup.make(cluster, store);
         assert.equal(await backup.all(), undefined, `${backup.verdict}\n${cluster.report()}`);
-        assert.notEqual(backup.fact("source"), `http://${leader.spec.hosts[0]}:2379`, "taken from the leader");
+        assert.notEqual(/saving from http:..([^:]*)/.exec(backup.pod.said)![1], leader.spec.hosts[0], "the source");
         const file = store.file(backup.folder, `${backup.name}.db`);
         const { size, ...manifest } = JSON.parse(
             fs.readFileSync(store.file(backup.folder, `${backup.name}.json`), "utf8"),
@@ -112,7 +112,7 @@ describe("a backup", () => {
         assert.ok(proven!.endsWith(`${backup.folder}/${backup.name}.db`), proven);
         assert.deepEqual(
             [rest["proven-run"], rest["proven-revision"], rest["proven-size"]],
-            [job.JOB_UID, backup.fact("revision"), backup.fact("size")],
+            [job.JOB_UID, String(backup.saved.revision), String(backup.saved.size)],
         );
         assert.ok(Number(rest["proven-time"]) >= Number(rest["failed-time"]));
         const [event, ...more] = await events();
@@ -142,7 +142,7 @@ describe("a backup", () => {
         const writer = cluster.writer();
         const backup = await Backup.make(cluster, store);
         assert.equal(await backup.all(["save", "copy"]), undefined, backup.verdict);
-        await cluster.etcdctl(cluster.pod(0), ["compact", backup.fact("revision")]);
+        await cluster.etcdctl(cluster.pod(0), ["compact", String(backup.saved.revision)]);
         assert.equal(await backup.all(["verify", "publish"]), undefined, `${backup.verdict}\n${cluster.report()}`);
         await writer.stop();
     });
@@ -159,7 +159,7 @@ describe("a backup", () => {
         const backup = await Backup.make(cluster, store);
         assert.equal(await backup.all(["save", "copy"]), undefined, backup.verdict);
         await cluster.etcdctl(cluster.pod(0), ["put", "later", "1"]);
-        const revision = Number(backup.fact("revision")) + 1;
+        const revision = backup.saved.revision + 1;
         await cluster.etcdctl(cluster.pod(0), ["compact", String(revision)]);
         await assertFails(backup, "verify", /^compacted: .*compacted beyond/, 2);
     });
@@ -231,11 +231,11 @@ describe("a backup", () => {
         fs.rmSync(refused.pod.path("secrets/store/secret-access-key"));
         await assertFails(refused, "copy", /^store: the store's Secret has no secret-access-key/, 1);
 
-        const hung = await Backup.make(cluster, store, { STORE_PAUSE: "3", STORE_SECONDS: "8" });
+        const hung = await Backup.make(cluster, store, { STORE_PAUSE: "3" });
         store.intercept = ({ method }) => method === "PUT";
         await assertFails(hung, "copy", /^upload: /);
         store.intercept = () => {};
-        const away = await Backup.make(cluster, store, { DESTINATION: `store:missing`, STORE_SECONDS: "8" });
+        const away = await Backup.make(cluster, store, { DESTINATION: `store:missing` });
         await assertFails(away, "copy", /^upload: .*(NoSuchBucket|bucket)/);
 
         const next = await Backup.make(cluster, store);
@@ -311,6 +311,8 @@ describe("a backup", () => {
         await killedAt(backup, "copy", () => hangs > 0);
         hangAt("GET");
         await killedAt(backup, "copy", () => hangs > 0);
+        // A Job's next attempt is a new pod, which begins with a new snapshot.
+        assert.equal(await backup.run("save"), 0, backup.verdict);
         assert.equal(await backup.run("copy"), 0, backup.verdict);
         await killedAt(backup, "verify", () => fs.existsSync(backup.pod.path("work/etcd.log")));
         assert.equal(await backup.run("publish"), 1);
@@ -323,10 +325,8 @@ describe("a backup", () => {
         for (let i = 0; i < 10; i++) {
             const backup = await Backup.make(cluster, store);
             assert.equal(await backup.run("save"), 0, backup.verdict);
-            fs.appendFileSync(
-                backup.pod.path("work/facts"),
-                `taken ${backups[0]?.fact("taken") ?? backup.fact("taken")}\n`,
-            );
+            const name = backup.name.replace(/^\w+/, (backups[0] ?? backup).name.split("-")[0]!);
+            fs.writeFileSync(backup.pod.path("work/save.json"), JSON.stringify({ ...backup.saved, name }));
             backups.push(backup);
         }
         const codes = await Promise.all(backups.map((backup) => backup.run("copy")));
@@ -399,7 +399,7 @@ describe("a backup", () => {
                 randomBytes(60_000).toString("hex"),
             ]);
         }
-        const frozen = await Backup.make(cluster, store, { STALL_SECONDS: "4" });
+        const frozen = await Backup.make(cluster, store);
         await frozen.begin("save");
         const source = await cluster.waitFor("the snapshot to begin", () => {
             const host = /saving from http:\/\/([^:]*)/.exec(frozen.pod.said)?.[1];
@@ -409,11 +409,8 @@ describe("a backup", () => {
         await frozen.ended("save");
         source.signalEtcd("SIGCONT");
         if (frozen.pod.exit!.code !== 0) {
-            assert.match(
-                frozen.verdict,
-                /^save: cannot save a snapshot from .*: (no data arrived for 4 s|no answer|.*)/,
-            );
-            assert.ok(!fs.existsSync(frozen.pod.path("work/snapshot.db")));
+            assert.match(frozen.verdict, /^save: cannot save a snapshot from /);
+            assert.ok(!fs.existsSync(frozen.pod.path("work/save.json")));
         }
         await cluster.allReady();
 

@@ -76,7 +76,7 @@ describe("the contract between the command and the pods", () => {
         assert.equal(await backup.all(), undefined, backup.verdict);
         const { data } = findObject(await fetchView(), "ConfigMap", command.names.backup)!;
         assert.ok(data!.proven);
-        assert.deepEqual(typeErrors(["backup-results", "BackupResults"], data!), []);
+        assert.deepEqual(typeErrors(["../../../backup-restore/contract", "BackupResults"], data!), []);
     });
 
     it("covers a lost quorum, the request for a recovery, and the cluster state after it", async () => {

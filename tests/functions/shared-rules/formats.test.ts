@@ -4,9 +4,7 @@ import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
-import { BASE_UID, formatPointName, parsePointName } from "../../../backup-restore/catalogue/names";
 import { readFact, recordFact } from "../../../backup-restore/facts";
-import { OPERATIONS } from "../../../backup-restore/store/operations";
 import { checkSnapshot } from "../../../cli/backups/snapshot-file";
 import { isRollbackAlarm, parseMembership } from "../../../cli/cluster/membership";
 import { keepCommand } from "../../../components/etcd-cluster/settings/formats/kept-volumes";
@@ -82,21 +80,6 @@ describe("the scripts and the TypeScript agree on", () => {
         }
     });
 
-    it("the names of backups and bases", () => {
-        const moment = { time: Date.parse("2026-11-27T03:00:00Z"), revision: 42 };
-        for (const [start, isBase] of Object.entries({ "0b2c0000": false, "0000000a": false, [BASE_UID]: true })) {
-            const id = `${start}-0000-4000-8000-000000000000`;
-            const shell = new Shell(["backup/copy"]).has("facts", `taken 2026-11-27T03:00:00Z\nrevision 42\npod ${id}`);
-            const [name, ordinary] = shell
-                .with({ WORK_DIR: shell.folder, DESTINATION: "/backup" })
-                .run("step_backup_name; echo; step_backup_name | names_with_bases none").out;
-            assert.deepEqual(
-                [name, parsePointName(name!), ordinary === undefined],
-                [formatPointName(moment, id), { ...moment, id }, isBase],
-            );
-        }
-    });
-
     it("the facts that the containers of a restore exchange", () => {
         const shell = new Shell(["backup/lib/facts"]);
         process.env.WORK_DIR = shell.folder;
@@ -109,18 +92,6 @@ describe("the scripts and the TypeScript agree on", () => {
             }
         } finally {
             delete process.env.WORK_DIR;
-        }
-    });
-
-    it("the fingerprint of an encryption key", async () => {
-        const expected = createHash("sha256").update("the key").digest("hex").slice(0, 16);
-        for (const key of ["the key", "the key\r", "the \nkey\n"]) {
-            const shell = new Shell(["backup/lib/archive"]).has("secrets/backup-key/key", key);
-            process.env.SECRETS_DIR = path.join(shell.folder, "secrets");
-            const { value } = await OPERATIONS.keys()
-                .next()
-                .finally(() => delete process.env.SECRETS_DIR);
-            assert.deepEqual([shell.run('archive_fingerprint "$KEY_DIR/key"').out[0], value], [expected, expected]);
         }
     });
 

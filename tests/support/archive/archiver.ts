@@ -106,9 +106,9 @@ export class Pod {
     }
 
     /** Runs a command of the program, as `etcd-cluster` does. */
-    run(args: string[], input?: string): Promise<Outcome> {
+    run(args: string[], input?: string, env = this.env): Promise<Outcome> {
         return collect([`${this.site.members.bin}/sh`, `${this.env.SCRIPTS_DIR}/backup/archiver.sh`, ...args], {
-            env: this.env,
+            env,
             input,
         });
     }
@@ -133,18 +133,7 @@ export class Pod {
     /** Leaves the pod only the CPU time that nothing else wants, as when the members' CPU requests cover their load. */
     lowerPriority(): void {
         // Each container is a session of its own, which Linux schedules as one group.
-        const lower = (pid: number | string) => fs.writeFileSync(`/proc/${pid}/autogroup`, "19");
-        this.groups.forEach(lower);
-        // So is each step of a base here. In a pod, the steps share the container's CPU request.
-        const { pid } = this.program;
-        const timer = setInterval(() => {
-            try {
-                fs.readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").match(/\d+/g)?.forEach(lower);
-            } catch {
-                // The step or the program has ended.
-            }
-        }, 100);
-        this.program.once("exit", () => clearInterval(timer));
+        this.groups.forEach((pid) => fs.writeFileSync(`/proc/${pid}/autogroup`, "19"));
     }
 
     kill(): void {

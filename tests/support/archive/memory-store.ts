@@ -4,8 +4,7 @@ import type { Server } from "net";
 import * as os from "os";
 import * as path from "path";
 
-import { OPERATIONS, type Listing } from "../../../backup-restore/store/operations";
-import type { Context } from "../../../backup-restore/store/rclone";
+import { OPERATIONS, type Context, type Listing } from "../../../backup-restore/store/operations";
 import { serveStore } from "../../../backup-restore/store/server";
 
 export interface MemoryStore {

@@ -9,22 +9,27 @@ import type { AddressInfo } from "net";
 import * as path from "path";
 import { promisify } from "util";
 
-import type { ListedBackup } from "../../../backup-restore/contract";
+import { BACKUP_STEPS, type ListedBackup } from "../../../backup-restore/contract";
+import type { SavedSnapshot } from "../../../backup-restore/steps/records";
 import type { EtcdBackupS3 } from "../../../components";
 import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
 import { storeEnvironment } from "../../../components/etcd-cluster/resources/backup/store";
+import { KEEP } from "../../../components/etcd-cluster/settings/formats/backup";
 import type { Plain } from "../../../components/etcd-cluster/util/unresolved";
 import { ETCD } from "../../../tools/toolchain/pins";
-import { keepVariables } from "./backup-step";
 import type { Cluster } from "./cluster";
 import { environment, imageWithProgram } from "./environment";
 import { TestCa } from "./tls";
 import type { FakePod } from "./pod";
 import { waitFor } from "./wait";
 
-export const STEPS = ["save", "copy", "verify", "publish"] as const;
+export const STEPS = BACKUP_STEPS.map(({ name }) => name);
 /** `prepare` is a step of a restore. `check` has a pod of its own. */
 export type Step = (typeof STEPS)[number] | "prepare" | "check";
+
+/** The variables that the pod template sets for `backup.keep`. */
+export const keepVariables = (keep = KEEP): Record<string, string> =>
+    Object.fromEntries(Object.entries(keep).map(([period, count]) => [`KEEP_${period.toUpperCase()}`, String(count)]));
 
 export const BUCKET = "backups";
 
@@ -304,6 +309,7 @@ export class Backup {
         }
         const where = store?.env ?? { DESTINATION: "/backup", STORE_RETRIES: "1" };
         const pod = await cluster.addBackup({ ...keepVariables(), ...where, ...env }, store?.secrets ?? {});
+        pod.spec.image = imageWithProgram(bundle()["archiver/main.js"]!);
         return new Backup(cluster, pod);
     }
 
@@ -344,7 +350,7 @@ export class Backup {
 
     /** Runs the check of the store, with its own retries. Returns its termination message, which is empty on success. */
     static async check(cluster: Cluster, store: Access, env: Record<string, string> = {}): Promise<string> {
-        const check = await Backup.make(cluster, store, { STORE_RETRIES: "", RESULTS_NAME: "", ...env });
+        const check = await Backup.make(cluster, store, { RESULTS_NAME: "", ...env });
         const code = await check.run("check");
         assert.equal(code, check.verdict ? 1 : 0, check.pod.said);
         return check.verdict;
@@ -386,11 +392,9 @@ export class Backup {
     }
 
     private async runProgram(): Promise<number | null> {
-        const { image } = this.pod.spec;
-        Object.assign(this.pod.spec, { image: imageWithProgram(bundle()["archiver/main.js"]!), script: "program.sh" });
+        this.pod.spec.script = "program.sh";
         await this.pod.create();
         await waitFor("the archiver's program", () => !this.pod.running, { limit: 150, report: () => this.pod.said });
-        this.pod.spec.image = image;
         return this.pod.exit!.code;
     }
 
@@ -420,13 +424,18 @@ export class Backup {
             .slice(key.length + 1);
     }
 
+    /** The record of the first step. */
+    get saved(): SavedSnapshot {
+        return JSON.parse(this.pod.file("work/save.json")) as SavedSnapshot;
+    }
+
     /** The backup's name in the store, without an extension. */
     get name(): string {
-        return `${this.fact("taken").replaceAll(/[-:]/g, "")}-${this.fact("revision")}-${this.fact("pod")}`;
+        return this.saved.name;
     }
 
     /** The backup's directory, relative to the bucket prefix or the volume. */
     get folder(): string {
-        return path.join(this.cluster.set, this.fact("cluster"));
+        return path.join(this.cluster.set, this.saved.clusterId);
     }
 }

@@ -4,6 +4,7 @@ import { execFileSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
+import { BACKUP_STEPS } from "../../../backup-restore/contract";
 import { librariesOf } from "../../../tools/support/libraries";
 import { KUBECTL_NEEDS } from "../../../tools/toolchain/releases";
 import { ApiServer } from "./api";
@@ -117,9 +118,8 @@ function addScripts(image: string, folder: string): void {
 }
 
 /** Copies the root file system, so that one cluster can change it. */
-function copyOfImage(): string {
-    const { root, image } = environment();
-    const other = fs.mkdtempSync(path.join(root, "image-"));
+function copyOfImage(image = environment().image): string {
+    const other = fs.mkdtempSync(path.join(environment().root, "image-"));
     // Hard-link the files, because the binaries are large.
     execFileSync("cp", ["-al", `${image}/.`, other]);
     fs.chmodSync(other, 0o755);
@@ -136,7 +136,10 @@ export function imageWith(folder: string): string {
 
 let nodeImage: string | undefined;
 
-/** An image with Node.js and the archiver's program. Its script `program.sh` runs `PROGRAM_ARGS` beside a courier. */
+/**
+ * An image with Node.js and the program of backup-restore/. Its script `program.sh` runs `PROGRAM_ARGS` beside a courier. The
+ * scripts `backup/STEP.sh` stand for the commands of a backup's containers, and `backup/check.sh` for that of the store's check.
+ */
 export function imageWithProgram(program: string): string {
     if (nodeImage === undefined) {
         nodeImage = copyOfImage();
@@ -148,13 +151,17 @@ export function imageWithProgram(program: string): string {
         fs.writeFileSync(path.join(nodeImage, "scripts/archiver/main.js"), program);
         const run = "sh /scripts/backup/archiver.sh";
         fs.writeFileSync(path.join(nodeImage, "scripts/program.sh"), `${run} courier &\n${run} $PROGRAM_ARGS\n`);
+        fs.writeFileSync(path.join(nodeImage, "scripts/backup/check.sh"), `exec ${run} check\n`);
+        for (const { name } of BACKUP_STEPS) {
+            fs.writeFileSync(path.join(nodeImage, `scripts/backup/${name}.sh`), `exec ${run} backup ${name}\n`);
+        }
     }
     return nodeImage;
 }
 
 /** An image whose kubectl connects to the API server itself, instead of asking the resident kubectl. */
-export function imageWithKubectl(): string {
-    const other = copyOfImage();
+export function imageWithKubectl(image?: string): string {
+    const other = copyOfImage(image);
     const itself = path.join(other, "toolbox/kubectl-itself");
     if (fs.existsSync(itself)) {
         fs.renameSync(itself, path.join(other, "toolbox/kubectl"));

@@ -13,7 +13,7 @@ import { BrokenSegment, Damage } from "../../../backup-restore/contents/segments
 import { readFact } from "../../../backup-restore/facts";
 import { NotRestorable } from "../../../backup-restore/replay/target";
 import { call, inStore } from "../../../backup-restore/store/client";
-import { StoreError } from "../../../backup-restore/store/wire";
+import { Failure } from "../../../backup-restore/support";
 import { workPath } from "../../../backup-restore/support";
 import { GeneratedHistory } from "../../support/archive/generated";
 import { useMemoryStore } from "../../support/archive/memory-store";
@@ -269,14 +269,14 @@ describe("the choice of a source", () => {
                 [new BrokenSegment("damaged", third), 104],
                 [new BrokenSegment("damaged", first), 100],
                 [new Damage("segments differ"), 100],
-                [new StoreError("read-back", "the base is damaged"), 50],
+                [new Failure("read-back", "the base is damaged"), 50],
             ] as const) {
                 await assert.rejects(
                     failing(error),
                     new RegExp(`The preceding good point is .*, revision ${revision}\\)$`),
                 );
             }
-            await assert.rejects(failing(new StoreError("store", "down")), { message: "down" });
+            await assert.rejects(failing(new Failure("store", "down")), { message: "down" });
         });
 
         it("warns about a history that later failed its verification", async () => {

@@ -130,10 +130,9 @@ describe("scheduled backups", () => {
             [
                 ["toolbox", "docker.io/library/busybox"],
                 ["kubectl", "registry.k8s.io/kubectl"],
-                ["save", "gcr.io/etcd-development/etcd"],
-                ["copy", "docker.io/rclone/rclone"],
-                ["verify", "gcr.io/etcd-development/etcd"],
-                ["publish", "docker.io/rclone/rclone"],
+                ["etcd-tools", "gcr.io/etcd-development/etcd"],
+                ["store-tools", "docker.io/rclone/rclone"],
+                ...["save", "copy", "verify", "publish"].map((name) => [name, "docker.io/library/node"]),
             ],
         );
         const { serviceAccountName, securityContext } = podOf(TO_S3);
@@ -153,7 +152,7 @@ describe("scheduled backups", () => {
 
     it("pull every image from imageRegistry if it is set", () => {
         const images = steps({ ...TO_S3, imageRegistry: "mirror.example.org" }).map(({ image }) => image);
-        assert.equal(images.length, 6);
+        assert.equal(images.length, 8);
         images.forEach((image) => assert.match(image, /^mirror[.]example[.]org[/][a-z0-9.]+[/]/));
     });
 
@@ -222,7 +221,7 @@ describe("scheduled backups", () => {
             JSON.stringify(podTemplate(optionsOf(args), scriptsFor("member"), "token"));
         assert.equal(template(TO_S3), template({}));
         assert.ok(Object.keys(scriptsFor("member")).every((file) => !file.includes("backup")));
-        assert.ok(Object.keys(scriptsFor("job")).includes("backup/save.sh"));
+        assert.ok(Object.keys(scriptsFor("job")).includes("backup/gate.sh"));
         assert.notEqual(hashOf(scriptsFor("member")), hashOf(scriptsFor("job")));
     });
 

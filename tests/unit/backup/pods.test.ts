@@ -334,13 +334,13 @@ describe("the order of backup resources", () => {
         assert.deepEqual(waitsFor("CronJob", "backup"), rollout);
     });
 
-    it("checks that the Node.js image runs, which only a restore would use otherwise", async () => {
+    it("checks that the Node.js image is new enough", async () => {
         const { spec } = (await stack({ ...KEYS, nodeImage: "mirror/node:22" })).inputs("Job")["backup-check"];
-        const { image, command } = spec.template.spec.containers[1];
+        const { image, command } = spec.template.spec.containers[0];
         assert.equal(image, "mirror/node:22");
         const runOn = (version: string) => {
             const pretend = `Object.defineProperty(process.versions, "node", { value: "${version}" });`;
-            return spawnSync(process.execPath, ["-e", pretend + command.at(-1)], { encoding: "utf8" });
+            return spawnSync(process.execPath, ["-e", pretend + command[3]], { encoding: "utf8" });
         };
         assert.deepEqual([runOn("26.0.0").status, runOn("22.24.0").status], [0, 1]);
         assert.match(runOn("22.24.0").stderr, /backup\.nodeImage has Node\.js .* Unset it/);

@@ -96,7 +96,7 @@ describe("the scripts ConfigMaps", () => {
     }
 
     it("leave the members' pod template unchanged when a Job's script changes", async () => {
-        assert.deepEqual(await changedBy("backup/save.sh"), JOBS);
+        assert.deepEqual(await changedBy("backup/gate.sh"), JOBS);
     });
 
     it("restart the members through a new rollout Job when a member script changes", async () => {

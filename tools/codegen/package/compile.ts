@@ -1,5 +1,5 @@
 /**
- * Compiles the archiver, the command, the component and the policy pack, because Pulumi does not compile TypeScript in node_modules. This runs on
+ * Compiles backup-restore/, the command, the component and the policy pack, because Pulumi does not compile TypeScript in node_modules. This runs on
  * the user's machine in an install from a git URL, so it must work on Windows: no shell and no node_modules/.bin.
  */
 import { execFileSync } from "child_process";

@@ -1,4 +1,4 @@
-/** The containers that the archiver and a restore from the archive share. Both run backup-restore/, and only the courier has the store's credentials. */
+/** The containers that run backup-restore/. Each has the credentials of either the store or the members, never both. */
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
@@ -19,7 +19,7 @@ const copying = (options: StoreOptions, name: string, image: Container["image"],
     command: ["/toolbox/sh", "-ec", `PATH=/toolbox:$PATH; ${commands}`],
 });
 
-/** The image of etcd 3.4 has no etcdutl, which only a replay needs. */
+/** The image of etcd 3.4 has no etcdutl. */
 const copyTools = (tools: string): string =>
     `for tool in \`which ${tools}\`; do [ -e "/toolbox/\`basename $tool\`" ] || cp $tool /toolbox/; done`;
 
@@ -34,18 +34,27 @@ export const programTools = (options: RestoringOptions): Container[] => [
     storeTools(options),
 ];
 
-export const courier = (options: StoreOptions, env: Variables): Container =>
+/** A container with the store's credentials. */
+export const storeProgram = (options: StoreOptions, name: string, command: string[], env: Variables): Container =>
     running(
         options,
-        "courier",
-        storeContainer(options, ARCHIVER_SCRIPT, "courier", [
+        command,
+        storeContainer(options, ARCHIVER_SCRIPT, name, [
             ...env,
             { name: "SSL_CERT_DIR", value: `${CA_DIRECTORY}:/etc/ssl/certs` },
         ]),
     );
 
-/** The archiver's program runs temporary etcds, so its container has as much memory as a member. */
-export const programContainer = (options: RestoringOptions, name: string, command: string, env: Variables): Container =>
+export const courier = (options: StoreOptions, env: Variables): Container =>
+    storeProgram(options, "courier", ["courier"], env);
+
+/** A container with the root password. It runs temporary etcds, so it has as much memory as a member. */
+export const programContainer = (
+    options: RestoringOptions,
+    name: string,
+    command: string[],
+    env: Variables,
+): Container =>
     running(
         options,
         command,
@@ -55,10 +64,10 @@ export const programContainer = (options: RestoringOptions, name: string, comman
         ]),
     );
 
-function running(options: StoreOptions, command: string, container: Container): Container {
+function running(options: StoreOptions, command: string[], container: Container): Container {
     return {
         ...container,
         image: options.images.node,
-        command: [...scriptCommand(ARCHIVER_SCRIPT), command],
+        command: [...scriptCommand(ARCHIVER_SCRIPT), ...command],
     };
 }

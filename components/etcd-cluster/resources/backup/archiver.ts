@@ -67,15 +67,20 @@ function archiverPod(options: RestoringOptions, token: pulumi.Input<string>): k8
     const { backup, name } = options;
     const env = scriptEnvironment(options, token);
     const seconds = (duration: string) => String(millisecondsIn(duration) / 1000);
-    const program = programContainer(options, ARCHIVER_CONTAINER, "record", [
-        ...env,
-        ...variables({
-            WINDOW_SECONDS: seconds(backup.recoveryWindow!),
-            VERIFY_SECONDS: seconds(backup.verifyInterval),
-            RETENTION: backup.retention,
-        }),
-    ]);
-    const store = courier(options, [...env, { name: "BASE_RESULTS", value: namesOf(name).backup }]);
+    const program = programContainer(
+        options,
+        ARCHIVER_CONTAINER,
+        ["record"],
+        [
+            ...env,
+            ...variables({
+                WINDOW_SECONDS: seconds(backup.recoveryWindow!),
+                VERIFY_SECONDS: seconds(backup.verifyInterval),
+                RETENTION: backup.retention,
+            }),
+        ],
+    );
+    const store = courier(options, [...env, { name: "RESULTS_NAME", value: namesOf(name).backup }]);
     const probe = (path: string) => ({ httpGet: { path, port: METRICS_PORT }, timeoutSeconds: 10 });
     const needed = workMebibytes(options) + extraMebibytes(options);
     const pod = {

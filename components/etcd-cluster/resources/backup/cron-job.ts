@@ -1,11 +1,12 @@
 /**
- * The backup CronJob. Its pod runs four steps in sequence, one container each (scripts/backup/lib/step.sh). It has its
+ * The backup CronJob. Its pod runs four steps in sequence, one container each (backup-restore/steps/). It has its
  * own pod template and scripts, so changing it restarts no member. Only the two containers that use the store mount its
  * credentials.
  */
 import type * as k8s from "@pulumi/kubernetes";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 
+import { BACKUP_STEPS } from "../../../../backup-restore/contract";
 import { namesOf } from "../../names";
 import type { Backup } from "../../settings/formats/backup";
 import type { Options } from "../../settings/options";
@@ -13,19 +14,17 @@ import { shortestInterval } from "../../settings/values/cron";
 import { cronJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment } from "../pods/pod";
 import { variables, type Variables } from "../pods/variables";
+import { programVolume } from "./archiver-bundle";
+import { programContainer, programTools, storeProgram } from "./archiver-containers";
 import {
     backupAccount,
-    etcdImageContainer,
     RESTORING_KEYS,
-    storeContainer,
     storePod,
     withBackup,
     withWorkSpace,
     workMebibytes,
     type RestoringOptions,
 } from "./store-pod";
-
-type Container = k8s.types.input.core.v1.Container;
 
 /** The time limit of a backup, including its retries, once the members are reachable. */
 const DEADLINE_SECONDS = 3600;
@@ -66,16 +65,18 @@ export function backupPod(
         POD_UID,
         ...jobEnvironment(),
         { name: "RESULTS_NAME", value: namesOf(options.name).backup },
-        { name: "STACK", value: `${pulumi.getProject()}/${pulumi.getStack()}` },
         ...(reason === undefined ? lateness(options.backup) : [{ name: "REASON", value: reason }]),
     ];
-    const etcdStep = (name: string): Container => etcdImageContainer(options, `backup/${name}.sh`, name, env);
-    const storeStep = (name: string): Container =>
-        storeContainer(options, `backup/${name}.sh`, name, [...env, ...retention(options.backup)]);
+    const [first, ...later] = BACKUP_STEPS.map(({ name, needs }) =>
+        needs === "store"
+            ? storeProgram(options, name, ["backup", name], [...env, ...retention(options.backup)])
+            : programContainer(options, name, ["backup", name], env),
+    );
     const pod = {
         serviceAccountName: backupAccount(options),
-        initContainers: [withWorkSpace(options, etcdStep("save")), storeStep("copy"), etcdStep("verify")],
-        containers: [storeStep("publish")],
+        initContainers: [...programTools(options), withWorkSpace(options, first!), ...later.slice(0, -1)],
+        containers: later.slice(-1),
+        volumes: [programVolume(options)],
     };
     return storePod(options, "backup", pod, workMebibytes(options));
 }
@@ -83,7 +84,7 @@ export function backupPod(
 const lateness = (backup: Backup): Variables =>
     variables({ LATE_SECONDS: String(secondsToWait(backup)), HOLDS_VOLUME: backup.volume !== undefined && "yes" });
 
-export function retention({ keep, recoveryWindow }: Backup): Variables {
+function retention({ keep, recoveryWindow }: Backup): Variables {
     return Object.entries({ ...keep, ...(recoveryWindow && { bases: "yes" }) }).map(([period, count]) => ({
         name: `KEEP_${period.toUpperCase()}`,
         value: String(count),

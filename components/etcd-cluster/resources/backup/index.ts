@@ -168,7 +168,7 @@ const registerJob = (
 ): pulumi.Resource => new k8s.batch.v1.Job(`${name}-${role}`, job, { parent, dependsOn });
 
 /**
- * The ConfigMap in which backup pods record their results (scripts/backup/lib/results.sh). Like the cluster-state
+ * The ConfigMap in which backup pods record their results (backup-restore/steps/results.ts). Like the cluster-state
  * ConfigMap, Pulumi creates it empty and never updates it.
  */
 export function backupResults(options: Options): k8s.core.v1.ConfigMapArgs {

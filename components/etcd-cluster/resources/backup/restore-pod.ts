@@ -19,7 +19,6 @@ import { variableOf, variables, type Variables } from "../pods/variables";
 import { scriptMounts, TOKEN_MOUNT, tokenVolume } from "../pods/volumes";
 import { programVolume } from "./archiver-bundle";
 import { courier, programContainer, programTools } from "./archiver-containers";
-import { retention } from "./cron-job";
 import {
     backupAccount,
     etcdImageContainer,
@@ -133,10 +132,10 @@ function fetchingPart(options: PodOptions, env: Variables): Partial<JobPod> {
         SAFETY_STORE: backup && "yes",
         SOURCE_NAME: recoverStore && (recoverStore.name ?? options.name),
     });
-    const program = programContainer(reading, "replay", "restore", [...env, ...stores]);
+    const program = programContainer(reading, "replay", ["restore"], [...env, ...stores]);
     // Only the verification of a safety backup needs a login.
     const replay = backup ? program : { ...program, volumeMounts: [...scriptMounts, WORK] };
-    const own = backup && courier(reading, [...env, ...retention(backup)]);
+    const own = backup && courier(reading, env);
     return {
         initContainers: programTools(reading),
         containers: [replay, ...(own ? [own] : []), ...(source ? [source.container] : [])],

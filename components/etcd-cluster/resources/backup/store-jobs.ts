@@ -11,17 +11,8 @@ import { awaitedJob, backgroundJob, resumableJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment } from "../pods/pod";
 import { scriptMounts } from "../pods/volumes";
 import { programVolume } from "./archiver-bundle";
-import { courier, programContainer, storeTools } from "./archiver-containers";
-import {
-    backupAccount,
-    backupVolume,
-    RESTORING_KEYS,
-    storeContainer,
-    storePod,
-    withBackup,
-    WORK,
-    workMebibytes,
-} from "./store-pod";
+import { courier, programContainer, storeProgram, storeTools } from "./archiver-containers";
+import { backupAccount, backupVolume, RESTORING_KEYS, storePod, withBackup, WORK, workMebibytes } from "./store-pod";
 
 /** Ends the wait for a pod that cannot start because its image, volume or ServiceAccount is missing. */
 const DEADLINE_SECONDS = 300;
@@ -33,7 +24,7 @@ const NODE_CHECK = `if (parseInt(process.versions.node) < ${OLDEST_MAJOR}) {
 }`;
 
 /**
- * The Job that tests the store (scripts/backup/check.sh). Its pod template holds the store's settings, so it runs again
+ * The Job that tests the store (backup-restore/commands/check.ts). Its pod template holds the store's settings, so it runs again
  * whenever they change, and after a failure.
  */
 export function storeCheckJob(options: Options, token: pulumi.Input<string>): k8s.batch.v1.JobArgs {
@@ -44,17 +35,13 @@ export function storeCheckJob(options: Options, token: pulumi.Input<string>): k8
             value: JSON.stringify(plain.backup.serviceAccountAnnotations ?? {}),
         };
         const env = [...scriptEnvironment(plain, token), POD_UID, ...jobEnvironment(), identity];
-        // Without continuous backups, nothing else would use the Node.js image before the first restore.
-        const node = scriptContainer(plain, "", {
-            name: "check-node",
-            image: plain.images.node,
-            command: ["/toolbox/sh", "-ec", `node -e "$0"; rclone version`, NODE_CHECK],
-            env,
-        });
+        const check = storeProgram(plain, "check-store", ["check"], env);
+        const command = ["/toolbox/sh", "-ec", 'node -e "$0"; exec "$@"', NODE_CHECK, ...(check.command as string[])];
         return storePod(plain, "backup", {
             serviceAccountName: backupAccount(plain),
             initContainers: [storeTools(plain)],
-            containers: [storeContainer(plain, "backup/check.sh", "check-store", env), node],
+            containers: [{ ...check, command }],
+            volumes: [programVolume(plain)],
         });
     });
     return awaitedJob(options, "backup", namesOf(options.name).backupCheck, pod, { deadlineSeconds: DEADLINE_SECONDS });
@@ -70,7 +57,7 @@ export function backupListJob(options: Options, token: pulumi.Input<string>): k8
         const env = scriptEnvironment(plain, token);
         // It needs no login.
         const reader = {
-            ...programContainer(plain, LISTING_CONTAINER, "idle", env),
+            ...programContainer(plain, LISTING_CONTAINER, ["idle"], env),
             volumeMounts: [...scriptMounts, WORK],
         };
         const spec = {
@@ -87,7 +74,7 @@ export function backupListJob(options: Options, token: pulumi.Input<string>): k8
 
 /**
  * The only Job that mounts `backup.volume` with `fsGroup`, which makes the kubelet hand the whole volume to the pods'
- * group. Other pods resume it for an empty volume that they cannot write to (scripts/backup/lib/ownership.sh).
+ * group. Other pods resume it for an empty volume that they cannot write to (backup-restore/store/new-volume.ts).
  */
 export function backupVolumeJob(options: Options, token: pulumi.Input<string>): k8s.batch.v1.JobArgs {
     const pod = withBackup(options, JOB_KEYS, (plain) => {

@@ -94,7 +94,6 @@ export function storeContainer(options: StoreOptions, script: string, name: stri
     const { backup } = options;
     return scriptContainer(options, script, {
         name,
-        image: options.images.rclone,
         env: [...env, ...storeEnvironment(backup), ...volumeJobVariables(options)],
         resources: withDefaultResources({ requests: REQUESTS, limits: { memory: "1Gi" } }, options.helperResources),
         volumeMounts: [...scriptMounts, ...storeVolumes(backup).map(({ mount }) => mount)],

@@ -1,6 +1,6 @@
 /**
  * Configures rclone for the backup store through environment variables. They hold no secrets:
- * scripts/backup/lib/store.sh reads the credentials from files.
+ * backup-restore/store/credentials.ts reads the credentials from files.
  */
 import { hasIdentity } from "../../settings/formats/backup";
 import {

@@ -2,23 +2,22 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { ARCHIVER_SCRIPT } from "../../../../backup-restore/contract";
 import { namesOf } from "../../names";
 import type { Options } from "../../settings/options";
 import { JOB_KEYS } from "../pods/job-pod";
 import { resumableJob } from "../pods/jobs";
-import { jobEnvironment, scriptCommand, scriptEnvironment } from "../pods/pod";
+import { jobEnvironment, scriptEnvironment } from "../pods/pod";
 import { programVolume } from "./archiver-bundle";
-import { courier, storeTools } from "./archiver-containers";
+import { storeProgram, storeTools } from "./archiver-containers";
 import { backupAccount, storePod, withBackup } from "./store-pod";
 
 export function surveyJob(options: Options, token: pulumi.Input<string>): k8s.batch.v1.JobArgs {
     const pod = withBackup(options, JOB_KEYS, (plain) => {
-        const container = courier(plain, [...scriptEnvironment(plain, token), ...jobEnvironment()]);
+        const env = [...scriptEnvironment(plain, token), ...jobEnvironment()];
         return storePod(plain, "backup", {
             serviceAccountName: backupAccount(plain),
             initContainers: [storeTools(plain)],
-            containers: [{ ...container, command: [...scriptCommand(ARCHIVER_SCRIPT), "survey"] }],
+            containers: [storeProgram(plain, "courier", ["survey"], env)],
             volumes: [programVolume(plain)],
         });
     });

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs a command of the archiver's program (see backup-restore/contract.ts), with the paths and addresses that the scripts use.
+# Runs a command of backup-restore/main.ts, with the paths and addresses that the scripts use.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -10,7 +10,7 @@ main() {
     local child is_attached=no
     if [ "$1" = status ]; then exec wget -q -Y off -O - "http://127.0.0.1:$METRICS_PORT/status"; fi
     if [ "$1" = --attached ]; then is_attached=yes; shift; fi
-    export SCRIPTS_DIR PASSWORD_FILE SCHEME AUTH CLIENT_PORT METRICS_PORT MAX_REPLICAS
+    export PASSWORD_FILE SCHEME CLIENT_PORT METRICS_PORT MAX_REPLICAS
     set -- node --max-semi-space-size=2 "${PROGRAM_DIR:-$SCRIPTS_DIR/archiver}/main.js" "$@"
     if [ "$is_attached" = yes ]; then run_attached "$@"; fi
     if [ $$ != 1 ]; then exec "$@"; fi

@@ -113,7 +113,7 @@ read_job() {
     if [ "$3" = c1 ]; then JOB_DONE=yes; fi
 }
 
-# read_results: reads the results ConfigMap; see lib/results.sh.
+# read_results: reads the results ConfigMap; see backup-restore/steps/results.ts.
 read_results() {
     # shellcheck disable=SC2016 # the $ signs belong to the template
     kube get configmap "$RESULTS_NAME" -o 'go-template={{range $k, $v := .data}}{{$k}} {{$v}}{{"\n"}}{{end}}' >"$STATE_DIR/results"
@@ -183,7 +183,7 @@ follow() {
     done
 }
 
-# is_volume_new: whether the backup failed on a volume that is not writable yet; see lib/ownership.sh.
+# is_volume_new: whether the backup failed on a volume that is not writable yet; see own-volume.sh.
 is_volume_new() {
     case "$(result failed-run) $(result failed)" in
         "$BACKUP_UID new-volume:"*) [ -n "${VOLUME_JOB:-}" ] ;;

@@ -1,7 +1,7 @@
 #!/bin/sh
-# The entry point of the Job that makes a new backup.volume writable; see lib/ownership.sh. The kubelet has applied fsGroup before this
-# script starts, unless another pod was using the volume. The Job needs many completions, so a pod that exits with 0 is followed by
-# another until one suspends the Job.
+# The entry point of the Job that makes a new backup.volume writable; see backup-restore/store/new-volume.ts. The kubelet has
+# applied fsGroup before this script starts, unless another pod was using the volume. The Job needs many completions, so a pod that exits
+# with 0 is followed by another until one suspends the Job.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -13,7 +13,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/kube.sh"
 
 QUIET_ATTEMPTS=5      # pods that may find the volume in use before that counts as a failure
-REQUEST_SECONDS=8     # how long the pod that has resumed the Job keeps the volume; see ownership_request
+REQUEST_SECONDS=8     # how long the pod that has resumed the Job keeps the volume
 
 # main: suspends the Job and waits to be terminated, or leaves a volume that is not writable to the Job's next pod.
 main() {

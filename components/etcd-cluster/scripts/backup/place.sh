@@ -40,7 +40,6 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/job/disruption.sh"
 . "$SCRIPTS_DIR/job/logins.sh"
 . "$SCRIPTS_DIR/backup/lib/facts.sh"
-. "$SCRIPTS_DIR/backup/lib/results.sh"
 . "$SCRIPTS_DIR/backup/lib/step.sh"
 . "$SCRIPTS_DIR/backup/lib/target.sh"
 . "$SCRIPTS_DIR/backup/lib/fit.sh"
@@ -55,7 +54,6 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 WAIT_SECONDS=${WAIT_SECONDS:-600}         # seconds to wait for the API server, the other containers or the member
 OUTCOME_SECONDS=${OUTCOME_SECONDS:-600}   # timeout for the member to start with the data
 CLIENT_SECONDS=${CLIENT_SECONDS:-1800}    # timeout for one step of the source or of prepare.sh
-FAILURE_RECORDER=true                     # a failed restore must not raise a backup alert
 env_use_state_dir "$STATE_DIR/place"      # the containers have separate PID namespaces, so $$ is not unique
 
 DISCARD_ON_FAILURE=no                     # whether the member has a data directory that nothing will use if this pod exits

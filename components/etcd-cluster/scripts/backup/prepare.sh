@@ -21,9 +21,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/root.sh"
 . "$SCRIPTS_DIR/job/json.sh"
 . "$SCRIPTS_DIR/job/query.sh"
-. "$SCRIPTS_DIR/job/event.sh"
 . "$SCRIPTS_DIR/backup/lib/facts.sh"
-. "$SCRIPTS_DIR/backup/lib/results.sh"
 . "$SCRIPTS_DIR/backup/lib/step.sh"
 . "$SCRIPTS_DIR/backup/lib/scratch.sh"
 . "$SCRIPTS_DIR/backup/lib/fit.sh"
@@ -35,7 +33,6 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 : "${QUOTA_BYTES:?}" "${DESIRED_VERSION:?}"
 SOURCE_USERS=${SOURCE_USERS:-}            # yes: a serving cluster takes the source's users instead of keeping its own
 TESTED_VERSIONS=${TESTED_VERSIONS:-}      # one version for each minor, for advice
-FAILURE_RECORDER=true                     # a failed restore must not raise a backup alert
 env_use_state_dir "$STATE_DIR/prepare"    # the containers have separate PID namespaces, so $$ is not unique
 
 PREPARED_DATABASE=$WORK_DIR/proof/member/snap/db
@@ -249,11 +246,11 @@ turn_auth_off() {
     file_write "$WORK_DIR/proof/unprotected" yes
 }
 
-# stop_etcd: stops the temporary etcd. If etcd has to be killed, its WAL still has the changes.
+# stop_etcd: stops the temporary etcd. If etcd has to be killed after ten seconds, its WAL still has the changes.
 stop_etcd() {
-    # shellcheck disable=SC2034 # read by lib/step.sh
-    CHILD=$RESTORED_PID
-    step_stop_child
+    if ! kill "$RESTORED_PID" 2>/dev/null; then return 0; fi
+    { sleep 10 && kill -9 "$RESTORED_PID"; } >/dev/null 2>&1 &
+    wait "$RESTORED_PID" || true
 }
 
 # trim_wal: drops the 64 MB that etcd preallocates for each WAL file. A member with a full volume has no space for them.

@@ -12,7 +12,6 @@ export const RESERVED_CONTAINERS = [
     "prepare-backup",
     "place",
     "check-store",
-    "check-node",
     "own-volume",
     "list-backups",
     ARCHIVER_CONTAINER,

@@ -104,11 +104,11 @@ export interface EtcdBackup {
     beforeChange?: EtcdBackupBeforeChange;
     /**
      * Image with rclone on its PATH; it needs no shell. A new stack defaults to `docker.io/rclone/rclone:1.76.1`, from `imageRegistry` if
-     * that is set. Restores and continuous backups run its rclone in `nodeImage`, so it must be statically linked, as the official one is.
+     * that is set. Its rclone runs in `nodeImage`, so it must be statically linked, as the official one is.
      */
     image?: pulumi.Input<string>;
     /**
-     * Image with Node.js 26 or later on its PATH, for restores, listings and continuous backups. Defaults to
+     * Image with Node.js 26 or later on its PATH, for backups and restores. Defaults to
      * `docker.io/library/node:26.15.1-alpine`, from `imageRegistry` if that is set. That default follows the package.
      */
     nodeImage?: pulumi.Input<string>;

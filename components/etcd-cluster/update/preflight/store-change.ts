@@ -33,8 +33,11 @@ export const usesOtherStore = (a: V1PodSpec, b: V1PodSpec): boolean =>
 const STORE_VARIABLE = /^(DESTINATION|ENCRYPTED_WITH|STORE_.*|RCLONE_.*)$/;
 const STORE_VOLUMES = ["store", "backup-key", "backup"];
 
-function storeAccess({ serviceAccountName, containers, volumes = [] }: V1PodSpec): unknown[] {
-    const { image, env = [] }: Partial<V1Container> = containers.find(({ name }) => name === "publish") ?? {};
+function storeAccess({ serviceAccountName, initContainers = [], containers, volumes = [] }: V1PodSpec): unknown[] {
+    const publish: Partial<V1Container> = containers.find(({ name }) => name === "publish") ?? {};
+    const { env = [] } = publish;
+    // rclone's image. Up to format 8, the CronJob ran its steps in it.
+    const { image } = initContainers.find(({ name }) => name === "store-tools") ?? publish;
     const variables = env
         .filter(({ name }) => STORE_VARIABLE.test(name))
         .map(({ name, value = "" }) => `${name}=${value}`);

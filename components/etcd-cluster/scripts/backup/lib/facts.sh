@@ -1,5 +1,5 @@
 #!/bin/sh
-# Values that one container of a backup or restore pod passes to the others.
+# Values that one container of a restore pod passes to the others.
 #
 # Sets: LAST_BEAT SAME_BEATS
 

@@ -1,6 +1,5 @@
 #!/bin/sh
-# Identifies this cluster as the writer of its directory in a bucket; see writer.sh. The API server's CA outlasts `pulumi destroy`, and
-# the results ConfigMap outlasts a rotation of that CA. A copy of the cluster has neither.
+# Identifies this cluster as the writer of its directory in a bucket; see backup-restore/store/writer.ts.
 
 API_CA=${API_CA:-/var/run/secrets/kubernetes.io/serviceaccount/ca.crt}
 

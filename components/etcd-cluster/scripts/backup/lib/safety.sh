@@ -12,16 +12,16 @@ SAFETY_RESULTS=${SAFETY_RESULTS:-}        # the backup results ConfigMap; set on
 SAFETY_DIR=$WORK_DIR/archiver/safety
 SAFETY_NONCE=$(request_nonce "$RECOVERY")
 
-# safety_begin: creates SAFETY_DIR for the steps, which have no access to the API server.
+# safety_begin: creates SAFETY_DIR and the file `origin` for the steps, which have no access to the API server.
 safety_begin() {
     mkdir -p "$SAFETY_DIR"
-    origin_print "$SAFETY_RESULTS" >"$SAFETY_DIR/origin"
+    origin_print "$SAFETY_RESULTS" >"$WORK_DIR/origin"
 }
 
 # safety_request_checks: has the store tested, and the target's data compared with the other members'.
 safety_request_checks() {
     safety_begin
-    printf 'target %s\nsize %s\n' "$(pod_client_url "$MEMBER")" "$(facts_get current-bytes)" >"$SAFETY_DIR/facts"
+    printf 'target %s\n' "$(pod_client_url "$MEMBER")" >"$SAFETY_DIR/facts"
     facts_set doing 'preparing the safety backup'
     facts_set safety-step check
 }

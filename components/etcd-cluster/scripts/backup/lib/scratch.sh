@@ -7,20 +7,6 @@
 START_SECONDS=${START_SECONDS:-300}       # timeout for the temporary etcd to answer
 RESTORED_URL=http://$LOCAL_ADDRESS:$CLIENT_PORT
 
-# scratch_start: restores and starts a single-member cluster; fails with SCRATCH_ERROR. The revision is not bumped, because it is
-# compared.
-scratch_start() {
-    local peer="http://$LOCAL_ADDRESS:$PEER_PORT"
-    rm -rf "$WORK_DIR/proof"
-    log "restoring the downloaded snapshot"
-    if ! snapshot_etcdutl snapshot restore "$SNAPSHOT" --data-dir="$WORK_DIR/proof" --name=proof --initial-cluster="proof=$peer" \
-        --initial-advertise-peer-urls="$peer" --initial-cluster-token="$POD_NAME" >"$SCRATCH_DIR/snapshot-error" 2>&1; then
-        SCRATCH_ERROR="cannot restore the downloaded snapshot: $(snapshot_error_line "$SCRATCH_DIR/snapshot-error")"
-        return 1
-    fi
-    scratch_launch --name=proof --advertise-client-urls="$RESTORED_URL"
-}
-
 # scratch_launch FLAGS...: starts etcd on the restored directory.
 scratch_launch() {
     etcd --data-dir="$WORK_DIR/proof" --listen-client-urls="$RESTORED_URL" --listen-peer-urls="http://$LOCAL_ADDRESS:$PEER_PORT" \
