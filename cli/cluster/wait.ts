@@ -12,7 +12,7 @@ const POLL_MS = 2000;
 /** A member may have to receive a database of many gigabytes. */
 export const LIMIT_MINUTES = 30;
 /** Members pass through these states in every recovery. The caller reports a state that lasts. */
-const TRANSIENT: Code[] = ["wait-recovery-blocked", "wait-all-empty", "wait-voters", "queued"];
+const TRANSIENT: Code[] = ["wait-recovery-blocked", "wait-all-empty", "wait-voters", "held-generation", "queued"];
 
 /** Returns the first view for which `isDone` holds. A failed reading is retried, because the API server may be down briefly. */
 export async function awaitView(

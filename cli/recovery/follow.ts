@@ -36,11 +36,17 @@ const ASKING_MS = 30_000;
 export function resume(view: View, request: Request, options: RecoveryOptions): Promise<number> {
     const plan = planContinuation(view, request, options);
     const alreadyDone = isCompleted(view, request);
-    return carryOut(view.cluster, options, plan, () => follow(view.cluster, request, plan, alreadyDone));
+    return carryOut(view.cluster, options, plan, () => follow(view.cluster, request, plan, { alreadyDone }));
 }
 
-export async function follow(cluster: Cluster, request: Request, plan: Plan, alreadyDone = false): Promise<Result> {
-    const serving = await awaitRecovery(cluster, request);
+export async function follow(
+    cluster: Cluster,
+    request: Request,
+    plan: Plan,
+    resumed?: { alreadyDone: boolean },
+): Promise<Result> {
+    const alreadyDone = resumed?.alreadyDone ?? false;
+    const serving = await awaitRecovery(cluster, request, resumed !== undefined);
     // The Job of a safety backup has reported that long ago.
     if (request.safety !== "store") {
         log(`- ${memberAt(serving, requestedOrdinal(request)).name} serves, and the others may join`);
@@ -107,8 +113,8 @@ const isUnreachable = ({ pod, execError, isReady }: Member): boolean =>
     (execError !== undefined && !isReady) ||
     (pod?.status?.conditions?.some(({ reason }) => reason === "Unschedulable") ?? false);
 
-async function awaitRecovery(cluster: Cluster, request: Request): Promise<View> {
-    const progress = request.backup ? new RestoreProgress(request) : undefined;
+async function awaitRecovery(cluster: Cluster, request: Request, isResumed: boolean): Promise<View> {
+    const progress = request.backup ? new RestoreProgress(request, isResumed) : undefined;
     const findRecoveryObstacle = watchRecoveryObstacles();
     const isRecovered = async (view: View): Promise<boolean> => {
         await progress?.read(view);

@@ -24,7 +24,13 @@ export class RestoreProgress {
     private hasEnded = false;
     private hasRestartedJob = false;
 
-    constructor(private readonly request: Request) {}
+    /** The lines of the Job's log that an earlier command has shown. */
+    private shown?: Set<string>;
+
+    constructor(
+        private readonly request: Request,
+        private readonly isResumed = false,
+    ) {}
 
     /** Call it first for each view. */
     async read(view: View): Promise<void> {
@@ -38,7 +44,9 @@ export class RestoreProgress {
             pollJob(cluster, cluster.names.restoreNow),
             fetchRestoreProgress(cluster),
         ]);
-        [...(obstacle ? [`waiting: ${obstacle}`] : []), ...lines].forEach(this.report);
+        const shown = (this.shown ??= new Set(this.isResumed ? lines.slice(0, -1) : []));
+        const news = lines.filter((line) => !shown.has(line));
+        [...(obstacle ? [`waiting: ${obstacle}`] : []), ...news].forEach(this.report);
         const end = workEndCondition(job, pods);
         this.hasEnded = end !== undefined;
         const message = pods?.length ? findPodFailure(pods.at(-1)!, RESTORE_CONTAINER) : undefined;
