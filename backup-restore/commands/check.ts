@@ -1,4 +1,5 @@
 /** `check`: tests the store for `pulumi up`. It reports with events, and not in the backup results, because no backup has failed. */
+import { readEtcdVersion } from "../etcd/temporary";
 import { emitJobEvent } from "../kubernetes";
 import { checkStore } from "../store/check";
 import { prepareNewVolume } from "../store/new-volume";
@@ -12,6 +13,7 @@ const HINT =
 export const check = (): Promise<void> =>
     runContainer("check", async (signal) => {
         try {
+            checkEtcdRuns();
             if (await prepareNewVolume()) {
                 await checkUnlessFullOfBackups(signal);
             }
@@ -22,6 +24,19 @@ export const check = (): Promise<void> =>
             blaming("store")(error);
         }
     });
+
+/** A backup is verified by the members' etcd, which is copied into the Node.js image. */
+function checkEtcdRuns(): void {
+    try {
+        readEtcdVersion();
+    } catch (error) {
+        const advice = "If it is dynamically linked, set backup.nodeImage to an image that has its libraries";
+        throw new Failure(
+            "image",
+            `the members' etcd does not run in backup.nodeImage (${errorMessage(error)}). ${advice}`,
+        );
+    }
+}
 
 /** A full store passes if it holds backups of this cluster's name, because the new retention settings may free the space. */
 async function checkUnlessFullOfBackups(signal: AbortSignal): Promise<void> {

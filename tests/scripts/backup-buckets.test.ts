@@ -7,7 +7,7 @@ import * as path from "path";
 import { AwsBucket, REGIONS } from "../support/shell/aws-bucket";
 import { Backup, BUCKET, Store, type Access } from "../support/shell/backup";
 import { Cluster } from "../support/shell/cluster";
-import { environment } from "../support/shell/environment";
+import { environment, imageWithKubectl } from "../support/shell/environment";
 import { TestCa } from "../support/shell/tls";
 
 const KEEP_ONE = { KEEP_LAST: "1", KEEP_HOURLY: "0", KEEP_DAILY: "0", KEEP_WEEKLY: "0" };
@@ -234,6 +234,17 @@ describe("the backup store", () => {
             ] as const) {
                 await assertReports(await store.userWith(all.filter((action) => action !== missing)), why);
             }
+        });
+
+        it("for an etcd that does not run in the Node.js image", async () => {
+            const check = await Backup.make(cluster, store);
+            check.pod.spec.image = imageWithKubectl(check.pod.spec.image);
+            const etcd = path.join(check.pod.spec.image, "usr/local/bin/etcd");
+            fs.rmSync(etcd);
+            // A program whose dynamic linker is missing fails in the same way.
+            fs.writeFileSync(etcd, "#!/lib/missing\n", { mode: 0o755 });
+            assert.equal(await check.run("check"), 1);
+            assert.match(check.verdict, /^image: the members' etcd does not run .* set backup.nodeImage/);
         });
 
         it("for a missing encryption key", async () => {

@@ -56,7 +56,7 @@ describe("pod.automountServiceAccountToken", function () {
             const pods = await podsOf({ ...args, pod });
             assert.ok(pods.every((spec) => spec.automountServiceAccountToken === false));
             const expected = holders(await podsOf(args)).filter(
-                (name) => !/^(toolbox|kubectl|store-tools|ownership)$/.test(name),
+                (name) => !/^(toolbox|kubectl|etcd-tools|store-tools|ownership)$/.test(name),
             );
             assert.deepEqual(holders(pods).sort(), expected.sort());
         }

@@ -356,7 +356,7 @@ describe("the pod settings", () => {
                 "toolbox,kubectl,etcd-tools,store-tools,save,copy,verify,publish",
                 "toolbox,kubectl,gate",
                 "toolbox,kubectl,rollout,watch",
-                "toolbox,kubectl,store-tools,check-store",
+                "toolbox,kubectl,etcd-tools,store-tools,check-store",
                 "toolbox,serve",
             ].sort(),
         );

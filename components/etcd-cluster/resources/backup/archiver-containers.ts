@@ -29,7 +29,7 @@ const COPY_CAS = `mkdir -p ${CA_DIRECTORY}; cat /etc/ssl/certs/*.crt /etc/ssl/ce
 export const storeTools = (options: StoreOptions): Container =>
     copying(options, "store-tools", options.images.rclone, `${copyTools("rclone")}; ${COPY_CAS}`);
 
-export const programTools = (options: RestoringOptions): Container[] => [
+export const programTools = (options: StoreOptions): Container[] => [
     copying(options, "etcd-tools", options.images.etcd, copyTools("etcd etcdctl etcdutl")),
     storeTools(options),
 ];

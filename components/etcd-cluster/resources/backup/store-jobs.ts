@@ -11,7 +11,7 @@ import { awaitedJob, backgroundJob, resumableJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment } from "../pods/pod";
 import { scriptMounts } from "../pods/volumes";
 import { programVolume } from "./archiver-bundle";
-import { courier, programContainer, storeProgram, storeTools } from "./archiver-containers";
+import { courier, programContainer, programTools, storeProgram, storeTools } from "./archiver-containers";
 import { backupAccount, backupVolume, RESTORING_KEYS, storePod, withBackup, WORK, workMebibytes } from "./store-pod";
 
 /** Ends the wait for a pod that cannot start because its image, volume or ServiceAccount is missing. */
@@ -39,7 +39,7 @@ export function storeCheckJob(options: Options, token: pulumi.Input<string>): k8
         const command = ["/toolbox/sh", "-ec", 'node -e "$0"; exec "$@"', NODE_CHECK, ...(check.command as string[])];
         return storePod(plain, "backup", {
             serviceAccountName: backupAccount(plain),
-            initContainers: [storeTools(plain)],
+            initContainers: programTools(plain),
             containers: [{ ...check, command }],
             volumes: [programVolume(plain)],
         });

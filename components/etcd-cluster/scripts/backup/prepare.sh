@@ -14,7 +14,6 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/clock.sh"
 . "$SCRIPTS_DIR/lib/log.sh"
 . "$SCRIPTS_DIR/lib/pod.sh"
-. "$SCRIPTS_DIR/lib/kube.sh"
 . "$SCRIPTS_DIR/lib/etcd.sh"
 . "$SCRIPTS_DIR/lib/snapshot.sh"
 . "$SCRIPTS_DIR/lib/password.sh"
