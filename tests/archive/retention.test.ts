@@ -4,7 +4,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { loginsPath, newHistory, segmentPath } from "../../backup-restore/catalogue/histories";
-import { groupBackups, formatPointName, parsePointName } from "../../backup-restore/catalogue/names";
+import { formatPointName } from "../../backup-restore/catalogue/names";
 import { Audit } from "../../backup-restore/record/audit";
 import { Outbox } from "../../backup-restore/record/outbox";
 import { applyRetention } from "../../backup-restore/record/retention";
@@ -24,25 +24,6 @@ describe("the archiver's retention", () => {
                 fs.writeFileSync(clock, `const { now } = Date; Date.now = () => now() + ${hours * HOUR};`);
                 return site.archiver({ NODE_OPTIONS: `--require=${clock}`, WINDOW_SECONDS: String(30 * 3600) });
             };
-            /** The backup steps name a base by the real clock. */
-            const renameNewestBase = async (hours: number) => {
-                const { name, files, ...moment } = groupBackups(
-                    site.files(/-00000000-/).map((path) => ({ path, size: 0 })),
-                )
-                    .sort((a, b) => a.revision - b.revision)
-                    .at(-1)!;
-                const later = formatPointName(
-                    { ...moment, time: moment.time + hours * HOUR },
-                    parsePointName(name)!.id,
-                );
-                for (const file of files) {
-                    await site.store.put(
-                        path.join(members.name, file.replace(name, later)),
-                        fs.readFileSync(site.fileOf(file)),
-                    );
-                    fs.rmSync(site.fileOf(file));
-                }
-            };
             const revisions: Record<number, number> = {};
             for (const hours of [0, 25, 50, 75]) {
                 const archiver = after(hours);
@@ -55,8 +36,6 @@ describe("the archiver's retention", () => {
                 if (hours === 0) {
                     const stem = `${members.name}/${site.files()[0]!.split("/")[0]}/20200101T000000Z-1-0b2c0000-0000-4000-8000-000000000000`;
                     await site.store.putAll({ [`${stem}.json`]: "{}", [`${stem}.db`]: "scheduled" });
-                } else {
-                    await renameNewestBase(hours);
                 }
             }
             const last = after(76);

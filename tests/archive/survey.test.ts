@@ -15,7 +15,7 @@ async function survey(site: Site, env: NodeJS.ProcessEnv = {}): Promise<string> 
     assert.equal(status, 0, stderr);
     const args = fs.readFileSync(`${stubs}/arguments`, "utf8").trim().split("\n");
     const { metadata, spec } = JSON.parse(args.at(-1)!);
-    assert.deepEqual([args.slice(0, 4), spec], [["patch", "job", "job", "--namespace=new"], { suspend: true }]);
+    assert.deepEqual([args.slice(0, 4), spec], [["--namespace=new", "patch", "job", "job"], { suspend: true }]);
     return metadata.annotations["etcd-cluster/finding"];
 }
 

@@ -109,6 +109,8 @@ export class CommandLine {
                 metadata: { name: namesOf("db").clusterState },
                 data: { formed: this.clusterId, ...this.state },
             },
+            { kind: "NetworkPolicy", metadata: { name: namesOf("db").networkPolicy } },
+            { kind: "PodDisruptionBudget", metadata: { name: namesOf("db").disruptionBudget } },
             ...Array.from({ length: this.replicas }, (_, ordinal) => runningPod(`db-${ordinal}`, "etcd")),
             ...(this.archiver ? [runningPod("db-archiver", "archive")] : []),
         ];
