@@ -5,7 +5,6 @@ import * as path from "path";
 
 import { pack, sha256, unpack } from "../../backup-restore/contents/segments";
 import { groupHistories } from "../../backup-restore/catalogue/histories";
-import { formatStamp } from "../../backup-restore/catalogue/names";
 import { Site, type Pod } from "../support/archive/archiver";
 import { sleep, waitFor } from "../support/shell/wait";
 
@@ -266,13 +265,6 @@ describe("a restore from the archive", () => {
             const ahead = site.archiver({ NODE_OPTIONS: `--require=${clock}` });
             await ahead.caughtUp();
             await ahead.terminate();
-            // The backup steps name a base by the real clock.
-            const stamp = formatStamp(Date.now() + 8 * 3_600_000);
-            for (const name of site.files(/^[^/]+\/[^/]+$/)) {
-                const later = path.join(members.name, name.replace(/\d{8}T\d{6}Z/, stamp));
-                await site.store.put(later, fs.readFileSync(site.fileOf(name)));
-                fs.rmSync(site.fileOf(name));
-            }
             await site.archiver().caughtUp();
             const revision = await members.put("a", "1");
             await members.put("a", "2");
