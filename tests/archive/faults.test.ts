@@ -240,6 +240,9 @@ describe("the archiver", () => {
             assert.equal(deleted, "100000");
             await waitFor("the expiry", async () => (await members.dump()).length === 5);
             assert.equal((await archiver.caughtUp()).gap, undefined);
+            // The deletion delays the watch by seconds, which the lag does not show.
+            const revision = await members.revision();
+            await archiver.until("the expiry's segment", ({ current }) => current!.revision === revision);
             assert.ok(peakMemoryOf(archiver.program) < 256, `${peakMemoryOf(archiver.program)} MiB`);
             await site.assertRestores();
         }));
