@@ -44,7 +44,10 @@ describe("backups", () => {
             // The check fails `pulumi up`, but the cluster keeps its outputs.
             const first = await stack.up();
             assert.ok(!first.ok, first.text);
-            assert.match(first.text, /backup settings do not work: cannot write to store:away: .*connection refused/);
+            assert.match(
+                first.text,
+                /backup settings do not work: cannot write to store:away\S*: .*connection refused/,
+            );
             const view = await EtcdView.of(stack);
             await view.complete(2);
             await seed(view);
