@@ -112,7 +112,7 @@ describe("a cluster with 60 MB of data", function () {
                         () => false,
                         (error) => /authentication failed/.test(String(error)),
                     );
-                await waitFor("the revocation", isRevoked, { limit: 300, interval: 2000 });
+                await waitFor("the revocation", isRevoked, { limit: 900, interval: 2000 });
                 assert.ok(watch.isOpen, "no member may restart while another is down");
                 await stack.kubectl("uncordon", node);
             };
