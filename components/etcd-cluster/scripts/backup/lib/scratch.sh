@@ -1,6 +1,6 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# A temporary etcd on this pod's loopback address, restored from SNAPSHOT.
+# A temporary etcd on this pod's loopback address, which runs on the prepared data directory.
 #
 # Sets: RESTORED_PID SCRATCH_ERROR
 
