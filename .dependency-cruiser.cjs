@@ -61,13 +61,14 @@ module.exports = {
         ...layers("backup-restore/", [
             ["main"],
             ["commands"],
+            ["restore"],
             ["record", "choice"],
             ["replay", "steps"],
             ["contents"],
-            ["store", "etcd", "facts"],
+            ["store", "etcd"],
             ["contract", "kubernetes", "work-directory"],
             ["catalogue"],
-            ["support"],
+            ["support", "quantity"],
         ]),
 
         forbid("cli-uses-its-entry-point", { path: "^cli/" }, { path: `^${COMPONENT}(?!for-cli\\.ts)` }),

@@ -1,11 +1,12 @@
 /**
- * All that `etcd-cluster` and the component may know of this program: the steps of a backup, its queries, and the names of backups and points. A query runs as
+ * All that `etcd-cluster` and the component may know of this program: the steps of a backup, its queries, the status of a restore, and the names of backups and points. A query runs as
  * `archiver.sh QUERY ARGS...`, and prints each result as a line of JSON. Keys and values are in base64, and times in milliseconds.
  */
 import type { KeyChange } from "../etcd-client/key-changes";
 import type { Manifest } from "./catalogue/names";
 
 export { formatStamp, isSafetyBackup, parseBackupName, parsePointName } from "./catalogue/names";
+export { canonicalSize, parseQuantity } from "./quantity";
 
 /**
  * The entry point in the archiver's container. With the argument `status`, it prints an `ArchiveStatus` without starting Node.js.
@@ -139,4 +140,83 @@ export interface ListedWindow {
 export interface Unlisted {
     first: number;
     last?: number;
+}
+
+/** The restore template of a stack with continuous backups has this annotation. */
+export const CONTINUOUS = "etcd-cluster/continuous";
+
+/** The container of the restore Job that runs commands/restore.ts. */
+export const RESTORE_CONTAINER = "place";
+
+/** The exit codes of that container after SIGKILL and SIGTERM. The Job then starts another pod, which continues the restore. */
+export const EXIT_KILLED = 137;
+export const EXIT_TERMINATED = 143;
+
+/**
+ * The shell's arguments for what the command may run in that container. `status` prints a `RestoreStatus`, and shows the Job that the
+ * command still runs. `receive` takes the snapshot file from standard input.
+ */
+export const restoreScript = (request: string, step: RestoreStep): string[] => [
+    "/scripts/backup/for-cli.sh",
+    request,
+    step,
+];
+
+export type RestoreStep = "status" | "receive";
+
+/** The variables that the command sets in its copy of a template. */
+export interface RestoreVariables {
+    RECOVERY: string;
+    /** `backup:SELECTOR`, `archive:SELECTOR` or `upload:BYTES`. */
+    SOURCE: string;
+    SOURCE_USERS: "yes" | "no";
+    /** `own` leaves `recoverStore` out. */
+    STORES?: "own";
+}
+
+/** The Job prepares the data, and publishes a plan. The command then writes its request, and only that lets the Job change anything. */
+export interface RestoreStatus {
+    /** What the Job waits for from the command. */
+    needs: "nothing" | "file" | "confirmation";
+    /** What it does meanwhile, for people to read. */
+    doing?: string;
+    prepared?: PreparedRestore;
+}
+
+/** Where the keys that a restore replaces are kept. It is `none` unless a cluster with keys serves. */
+export type Safety = "store" | "file" | "none";
+
+interface Amount {
+    keys: number;
+    /** The size of the database. */
+    bytes: number;
+}
+
+/** What the Job has found in data that it has restored and tested. */
+export interface PreparedRestore extends Amount {
+    /** The name of the backup or point, or of a file's hash. */
+    name: string;
+    /** Both are absent for a file. The store `source` is that of `recoverStore`. */
+    source?: ListedPoint;
+    store?: "own" | "source";
+    /** The name of a newer point in the stack's own store, which belongs to another cluster ID than the source. */
+    newer?: string;
+    confirmation: string;
+    safety: Safety;
+    /** Present if the cluster serves. */
+    current?: Amount & { revision: number };
+    /** The users other than root and those of `clients`. */
+    users: { from: "source" | "cluster"; coming: string[]; leftOut: string[] };
+}
+
+/** The termination message of a failed restore is `CODE: TEXT`, and on a second line what has become of the data. */
+export const formatRestoreFailure = (text: string, consequence: string): string => `${text}.\n${consequence}`;
+
+/** The codes of faults on the way. Any other code is a reason why this source cannot be restored here. */
+const FAULTS = ["store", "patience", "stopped", "pod", "file", "internal"];
+
+/** A message without a code comes from Kubernetes. */
+export function parseRestoreFailure(message: string): { text: string; isFault: boolean } {
+    const [, code, text = message] = /^([a-z-]+): (.*)\.\n.*$/.exec(message) ?? [];
+    return { text, isFault: code === undefined || FAULTS.includes(code) };
 }

@@ -4,10 +4,15 @@ import { execFile } from "child_process";
 import { errorMessage, formatSeconds, log, SECOND, variable } from "./support";
 
 const TIMEOUT = 10 * SECOND;
+const MAX_ANSWER_BYTES = 64 * 2 ** 20;
 
 export function kubectl(args: string[], input = ""): Promise<string> {
     // kubectl exits before it needs a garbage collection, which would take a third of its CPU time.
-    const options = { env: { ...process.env, GOGC: "off", GOMEMLIMIT: "64MiB" }, timeout: TIMEOUT };
+    const options = {
+        env: { ...process.env, GOGC: "off", GOMEMLIMIT: "64MiB" },
+        timeout: TIMEOUT,
+        maxBuffer: MAX_ANSWER_BYTES,
+    };
     const all = [`--namespace=${variable("POD_NAMESPACE")}`, ...args];
     return new Promise((resolve, reject) => {
         const child = execFile("kubectl", all, options, (error, stdout, stderr) => {
@@ -25,6 +30,24 @@ export function kubectl(args: string[], input = ""): Promise<string> {
 
 export const readField = (kind: string, name: string, field: string): Promise<string> =>
     kubectl(["get", kind, name, "-o", `jsonpath={${field}}`]);
+
+export interface KubernetesObject {
+    kind: string;
+    metadata: Record<"name" | "uid" | "resourceVersion", string> & {
+        generation?: number;
+        deletionTimestamp?: string;
+        labels?: Record<string, string>;
+        annotations?: Record<string, string>;
+    };
+}
+
+/** Reads two or more objects, each named `kind/name`, with one process. One that does not exist is undefined. */
+export async function getObjects<T extends KubernetesObject[]>(names: string[]): Promise<Partial<T>> {
+    const answer = await kubectl(["get", ...names, "--ignore-not-found", "-o", "json"]);
+    const { items = [] } = JSON.parse(answer || "{}") as { items?: KubernetesObject[] };
+    const byName = new Map(items.map((item) => [`${item.kind.toLowerCase()}/${item.metadata.name}`, item]));
+    return names.map((name) => byName.get(name)) as Partial<T>;
+}
 
 export async function patch(kind: string, name: string, change: object): Promise<void> {
     await kubectl(["patch", kind, name, "--field-manager=etcd-pods", "--type=merge", "-p", JSON.stringify(change)]);

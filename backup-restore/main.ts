@@ -1,5 +1,5 @@
 /**
- * The program that takes, verifies, lists, expires and fetches backups, and runs the archiver. The component packs it into one file, which runs in the official Node.js image.
+ * The program that takes, verifies, lists, expires and restores backups, and runs the archiver. The component packs it into one file, which runs in the official Node.js image.
  * It imports nothing from outside this directory but Node.js and etcd-client/.
  */
 import { backup } from "./commands/backup";
@@ -24,11 +24,13 @@ const QUERIES: { [Q in Query]: (...args: Queries[Q]["args"]) => Promise<void> } 
     history: printHistory,
     keys: printKeys,
 };
-const COMMANDS = { ...QUERIES, restore, survey } as Record<string, (...args: string[]) => Promise<void>>;
+const COMMANDS = { ...QUERIES, survey } as Record<string, (...args: string[]) => Promise<void>>;
 
 const [name = "", ...args] = process.argv.slice(2);
 if (name === "backup") {
     void backup(args[0] as BackupStep);
+} else if (name === "restore") {
+    void restore();
 } else if (name === "check") {
     void check();
 } else if (name === "record") {

@@ -29,8 +29,8 @@ export const formatTime = (time: number): string => new Date(time).toISOString()
 /** Like `formatTime`, without the fraction of a second. */
 export const formatSeconds = (time: number): string => formatTime(time).replace(/\.\d+/, "");
 
-export async function sha256OfFile(file: string): Promise<string> {
-    const hash = createHash("sha256");
+export async function hashFile(file: string, algorithm = "sha256"): Promise<string> {
+    const hash = createHash(algorithm);
     await pipeline(fs.createReadStream(file, { highWaterMark: 1 << 20 }), hash);
     return hash.digest("hex");
 }
@@ -69,6 +69,15 @@ export const ignoring = (pattern?: RegExp) => (error: unknown) => {
     }
     return undefined;
 };
+
+/** Rejects with the signal's reason once that is aborted. The work itself goes on. */
+export function unlessAborted<T>(work: Promise<T>, signal?: AbortSignal): Promise<T> {
+    return new Promise((resolve, reject) => {
+        work.then(resolve, reject);
+        signal?.throwIfAborted();
+        signal?.addEventListener("abort", () => reject(signal.reason as Error));
+    });
+}
 
 /** A timer on the monotonic clock. Without a duration, it is due at once. */
 export class Timer {

@@ -10,7 +10,7 @@ message Event { bool isDelete = 1; KeyValue kv = 2; }
 message StoredPut { bytes kv = 2; }
 message StoredKey { bytes key = 1; int64 lease = 6; }
 message StoredLease { int64 id = 1; int64 ttl = 2; }
-message StoredUser { string name = 1; repeated string roles = 3; }
+message StoredUser { string name = 1; bytes hash = 2; repeated string roles = 3; UserOptions options = 4; }
 message StoredRole { string name = 1; repeated bytes permissions = 2; }
 message Permission { int32 type = 1; bytes key = 2; bytes rangeEnd = 3; }
 
@@ -62,9 +62,11 @@ message RoleGetResponse { repeated bytes permissions = 2; }
 message UserOptions { bool noPassword = 1; }
 message UserAddRequest { string name = 1; string password = 2; UserOptions options = 3; }
 message UserDeleteRequest { string name = 1; }
-message UserChangePasswordRequest { string name = 1; string password = 2; }
+message UserChangePasswordRequest { string name = 1; string password = 2; string hash = 3; }
 message UserGrantRoleRequest { string user = 1; string role = 2; }
+message UserRevokeRoleRequest { string name = 1; string role = 2; }
 message RoleAddRequest { string name = 1; }
+message RoleDeleteRequest { string name = 1; }
 message RoleGrantPermissionRequest { string name = 1; Permission permission = 2; }
 `;
 
@@ -115,6 +117,8 @@ export interface Responses {
     "Maintenance/Alarm": { alarms: { memberId: string; alarm: number }[] };
     "Auth/Authenticate": { token: string };
     "Auth/AuthStatus": { enabled: boolean; authRevision: string };
+    "Auth/AuthEnable": unknown;
+    "Auth/AuthDisable": unknown;
     "Auth/UserList": { names: string[] };
     "Auth/UserGet": { roles: string[] };
     "Auth/RoleList": { names: string[] };
@@ -123,7 +127,9 @@ export interface Responses {
     "Auth/UserDelete": unknown;
     "Auth/UserChangePassword": unknown;
     "Auth/UserGrantRole": unknown;
+    "Auth/UserRevokeRole": unknown;
     "Auth/RoleAdd": unknown;
+    "Auth/RoleDelete": unknown;
     "Auth/RoleGrantPermission": unknown;
 }
 
@@ -181,7 +187,14 @@ export function decodeLease(bytes: Buffer): { id: bigint; ttl: number } {
     return { id: toBigInt(id), ttl: Number(toBigInt(ttl)) };
 }
 
-export const decodeUser = (bytes: Buffer): { name: string; roles: string[] } =>
+interface StoredUser {
+    name: string;
+    roles: string[];
+    hash: Buffer;
+    options: { noPassword: boolean } | null;
+}
+
+export const decodeUser = (bytes: Buffer): StoredUser =>
     decodingStored(() => decode(root.lookupType("StoredUser"), bytes));
 
 export const decodeRole = (bytes: Buffer): { name: string; permissions: Buffer[] } =>

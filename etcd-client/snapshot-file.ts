@@ -76,6 +76,11 @@ export class SnapshotFile {
         return entry ? decodeRevision(entry[1]) : 0;
     }
 
+    /** The minor version of the cluster that wrote the file, such as 3.6.0. */
+    get clusterVersion(): string | undefined {
+        return [...this.readBucket("cluster")].find(([key]) => key.toString() === "clusterVersion")?.[1].toString();
+    }
+
     /** The granted TTL of each lease. */
     get leases(): Map<string, number> {
         return new Map(Array.from(this.readLeases(), ({ id, ttl }) => [String(id), ttl]));

@@ -1,4 +1,4 @@
-/** etcd's users with their roles and key ranges, from a member or from a snapshot file. It reads no password hash. */
+/** etcd's users with their roles and key ranges, from a member or from a snapshot file. */
 import type { Connection } from "./connection";
 import { decodePermission, decodeRole, decodeUser, NUL } from "./messages";
 import { prefixRangeEnd } from "./ranges";
@@ -76,7 +76,7 @@ export function readUsers(snapshot: SnapshotFile): Users {
 
 function combine(
     isAuthEnabled: boolean,
-    users: ReturnType<typeof decodeUser>[],
+    users: Pick<User, "name" | "roles">[],
     roles: ReturnType<typeof decodeRole>[],
 ): Users {
     const stored = new Map(roles.map(({ name, permissions }) => [name, permissions.map(decodePermission)]));

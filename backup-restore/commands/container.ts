@@ -5,7 +5,7 @@ import { errorMessage, Failure, SECOND } from "../support";
 
 /** How long rclone may take to abort an upload. It must fit into the pod's grace period of 30 seconds. */
 const STOP_TIMEOUT = 10 * SECOND;
-const MAX_MESSAGE_LENGTH = 1000;
+const MAX_MESSAGE_LENGTH = 2000;
 
 /** `work` returns the message of a success, if any. Its signal is aborted when the pod is terminated. */
 export async function runContainer(step: string, work: (signal: AbortSignal) => Promise<string | void>): Promise<void> {
@@ -15,7 +15,7 @@ export async function runContainer(step: string, work: (signal: AbortSignal) => 
         stopping.abort(new Failure("stopped", `the pod was terminated during step ${step}: ${causes}`));
     });
     const message = await work(stopping.signal).catch((error: unknown) => {
-        process.exitCode = 1;
+        process.exitCode ??= 1;
         return `${error instanceof Failure ? error.code : "internal"}: ${errorMessage(error)}`;
     });
     setTimeout(() => process.exit(), STOP_TIMEOUT).unref();

@@ -1,6 +1,5 @@
 /** `courier`: the container that has the store's credentials. */
 import { BACKUP_STEPS } from "../contract";
-import { exitWhenEnded } from "../facts";
 import { runStep } from "../steps/run";
 import type { StepRequest } from "../store/client";
 import { serveStore } from "../store/server";
@@ -8,10 +7,9 @@ import { Failure } from "../support";
 import { confine } from "../work-directory";
 
 export function courier(): void {
-    // The archiver uploads its last segment after SIGTERM, and then asks for `stop`.
+    // The archiver uploads its last segment after SIGTERM, and then asks for `stop`. A Job uses `hold` instead.
     process.on("SIGTERM", () => {});
     serveStore(process.env.STORE === "source" ? "source" : "own", { step });
-    exitWhenEnded();
 }
 
 /** Runs a step of a backup. It is not aborted if the client disconnects, so it leaves no partial upload. */

@@ -1,7 +1,7 @@
 /** `idle`: keeps a temporary pod running, so that `etcd-cluster` can run queries in it where no archiver runs. */
 import * as fs from "fs";
 
-import { recordFact } from "../facts";
+import { holdCouriers } from "../store/client";
 import { MINUTE, SECOND, Timer, workPath } from "../support";
 
 /** If the command is killed, the pod must end by itself: it may hold a volume that a restore needs on another node. */
@@ -10,10 +10,8 @@ const IDLE_LIMIT = 2 * MINUTE;
 const heartbeatPath = (): string => workPath("queried");
 
 export function idle(): void {
-    const end = () => {
-        recordFact("ended", "yes");
-        process.exit(0);
-    };
+    const holding = holdCouriers();
+    const end = () => void holding.then(() => process.exit(0));
     process.once("SIGTERM", end);
     const limit = new Timer(IDLE_LIMIT);
     fs.writeFileSync(heartbeatPath(), "");

@@ -1,139 +1,163 @@
-/** `restore`: the source of a restore pod. It leaves an ordinary snapshot file, whether it downloads a backup or replays a point. */
-import * as fs from "fs";
+/** `restore`: carries out a restore, whatever its source and whether Pulumi or the command has started it, or finishes what an earlier pod has begun. */
+import { EXIT_TERMINATED, formatRestoreFailure, type PreparedRestore } from "../contract";
+import { emitJobEvent, patch, readField } from "../kubernetes";
+import { awaitApproval } from "../restore/approval";
+import { writeState, type State } from "../restore/cluster-state";
+import { awaitOutcome, checkRoom, deliver, discard, findFinalVolume, measureData } from "../restore/deliver";
+import { deleteUpload, fetchFromVolume, receiveFromCommand } from "../restore/file";
+import { checkLogins, isAuthDesired, type ServingCluster } from "../restore/live";
+import { prepareData } from "../restore/prepare";
+import { consequence, repeatProgressAsEvents, report, RESTORED, waitFor } from "../restore/progress";
+import { refuseFarOverQuota } from "../restore/quota";
+import { memberUrl, parseRequest, type Request } from "../restore/request";
+import { checkRollbackPossible, rollBack } from "../restore/rollback";
+import { saveSafetyCopy } from "../restore/safety";
+import { fetchSituation, type Situation } from "../restore/situation";
+import { fetchFromStore, type Source } from "../restore/source";
+import { resumeWrites } from "../restore/writes";
+import { holdCouriers } from "../store/client";
+import { errorMessage, Failure, log, unlessAborted, variable } from "../support";
+import { runContainer } from "./container";
 
-import { receiveSnapshot, SNAPSHOT_WRITING } from "../../etcd-client/snapshot-stream";
-import { byAge, type Backup } from "../catalogue/names";
-import { choose, listNewestPoints, type Choice } from "../choice/choose";
-import { offeringPreceding } from "../choice/damage";
-import { describePoint } from "../choice/origin";
-import { checkHash, withDownload } from "../contents/base";
-import { fetchManifest } from "../contents/usable";
-import type { ListedPoint } from "../contract";
-import { readEtcdVersion } from "../etcd/temporary";
-import { awaitFact, exitWhenEnded, readFact, recordFact } from "../facts";
-import { withPoint, type Rebuilt } from "../replay/point";
-import { NotRestorable } from "../replay/target";
-import { availableStores, call, inStore, reportWaits } from "../store/client";
-import { Failure, log, errorMessage, MINUTE, variable, workPath } from "../support";
-import { serveSafetyBackup } from "./safety";
-
-/** Whether clients may have seen this revision decides where the revisions begin after a restore. */
-const HIGH_REVISION = 1e14;
+/** The Job replaces a pod that was killed without counting it as a failure, so the pods count themselves. */
+const MAX_PODS = 4;
+const POD_COUNT = "etcd-cluster/pods";
 
 export async function restore(): Promise<void> {
-    try {
-        exitWhenEnded();
-        for (const store of availableStores()) {
-            // The first request waits until the courier has started.
-            await inStore(store, () => call("keys", undefined));
+    const request = parseRequest(variable("RECOVERY"), Boolean(process.env.COMMANDED));
+    await runContainer("restore", (signal) => run(request, signal).catch((error: unknown) => fail(request, error)));
+    // A step that was interrupted may still be running.
+    process.exit();
+}
+
+/** Returns the container's termination message. */
+async function run(request: Request, signal: AbortSignal): Promise<string> {
+    const { state, situation } = await unlessAborted(begin(request), signal);
+    if (situation) {
+        const { plan, source, cluster } = await unlessAborted(prepareAndDeliver(request, situation, state), signal);
+        if (cluster) {
+            await rollBack(request, plan, cluster, signal);
         }
-        recordFact("begun", "yes");
-        // A pod that only finishes an earlier one's safety backup gets no `life`. place.sh receives a file by itself.
-        await awaitFact(() => readFact("life") !== "" || readFact("safety-step") !== "");
-        if (readFact("life") && /^(backup|archive):/.test(variable("SOURCE"))) {
-            await fetchSource();
+        void emitJobEvent({ type: "Warning", reason: "Restoring", message: `restoring ${source.description}` });
+    } else if (state.isSettled && !request.isCommanded) {
+        report("nothing to restore: the request was already completed or refused");
+        // An interrupted pod of this Job may have left its directory behind.
+        await discard(request);
+        if (state.isCompleted) {
+            consequence.text = RESTORED;
+            await unlessAborted(saveSafetyCopy(request, state), signal);
         }
-        if (process.env.SAFETY_STORE) {
-            await serveSafetyBackup();
-        }
-    } catch (error) {
-        recordFact("failed", `${causeOf(error)}: ${errorMessage(error)}`);
-        throw error;
+        return "";
     }
+    return unlessAborted(finish(request), signal);
 }
 
-async function fetchSource(): Promise<void> {
-    reportWaits(progress);
-    const choice = await chooseAndRecord();
-    await inStore(choice.store, () => offeringPreceding(choice, () => fetchSnapshot(choice)));
-    recordFact("fetched", "yes");
-}
-
-/** The command takes `store` for a fault that may pass, and any other cause for a refusal. */
-function causeOf(error: unknown): string {
-    if (error instanceof Failure) {
-        return ["key", "room"].includes(error.code) ? error.code : "store";
+async function begin(request: Request): ReturnType<typeof fetchSituation> {
+    report("reading the state of the cluster");
+    if (!request.isCommanded) {
+        repeatProgressAsEvents();
     }
-    return error instanceof NotRestorable ? "choice" : "archive";
-}
-
-function progress(text: string): void {
-    log(text);
-    recordFact("doing", text);
-}
-
-/** Chooses the source, and tells place.sh what it is. */
-export async function chooseAndRecord(): Promise<Choice> {
-    const clusterId = readFact("life");
-    const confirmed = readFact("selector").replace(/^(backup|archive):/, "");
-    const source = confirmed ? `backup:${confirmed}` : variable("SOURCE");
-    progress(`looking for ${source} in the store`);
-    const clusterIds = [clusterId, ...(readFact("previous-cluster-ids").match(/\S+/g) ?? [])];
-    const choice = await choose(source, clusterIds, { isServing: readFact("serving") !== "" });
-    const { listed, archive, store } = choice;
-    // A leftover request must not replace a history that the stack has written since.
-    const mayReplaceHistory =
-        store === "source" ? availableStores().includes("own") : clusterId === "none" && !source.endsWith(":latest");
-    const own = mayReplaceHistory ? await listNewestPoints() : [];
-    const newer = own.filter((point) => point.clusterId !== listed.clusterId && byAge(point, listed) > 0).at(-1);
-    if (newer) {
-        recordFact("newer", `${newer.name} ${newer.clusterId}`);
+    const holding = holdCouriers();
+    const [pods, found] = await Promise.all([
+        countPod(),
+        waitFor("the cluster-state ConfigMap", () => fetchSituation(request)),
+    ]);
+    // A pod that was killed may have stopped the writes. They must not wait until the data is prepared again.
+    if (found.situation?.servingUrl && (found.state.isRequested || pods > 1)) {
+        await resumeWrites();
     }
-    if ([...archive.backups, ...archive.histories, ...own].some(({ revision }) => revision >= HIGH_REVISION)) {
-        recordFact("high-revisions", "yes");
-    }
-    if (listed.kind === "backup" && listed.size !== undefined) {
-        recordFact("size", String(listed.size));
-    }
-    recordFact("backup", describePoint(listed));
-    recordFact("source", JSON.stringify(listed));
-    recordFact("name", listed.name);
-    return choice;
-}
-
-/** prepare.sh checks the version of any source, but the temporary etcd of a replay would crash on a newer base before that. */
-function refuseNewerBase({ name, etcdVersion = "" }: ListedPoint): void {
-    const own = readEtcdVersion();
-    const minorOf = (version: string) => Number(version.split(".")[1]);
-    if (minorOf(etcdVersion) > minorOf(own)) {
-        throw new NotRestorable(
-            `archive:${name} was taken from etcd ${etcdVersion}, and etcd ${own} cannot open it. Set version to ${etcdVersion}, or choose an older source`,
+    await holding;
+    if (pods > MAX_PODS) {
+        throw new Failure(
+            "pod",
+            `${MAX_PODS} pods of this Job were killed. If kubectl describe pod shows OOMKilled, raise resources.limits.memory`,
         );
     }
+    return found;
 }
 
-async function fetchSnapshot({ found, listed }: Choice): Promise<void> {
-    if (!("history" in found)) {
-        return download(found);
-    }
-    refuseNewerBase(listed);
-    const caveats = await withPoint(found, progress, saveSnapshot);
-    const warning = [listed.warning ?? [], caveats].flat().join(". ") || undefined;
-    recordFact("backup", describePoint({ ...listed, warning }));
-    recordFact("source", JSON.stringify({ ...listed, warning }));
-    recordFact("size", String(fs.statSync(workPath("snapshot.db")).size));
-    recordFact("revision", String(found.revision));
-    recordFact("downloaded", "yes");
-}
-
-/** prepare.sh restores the file while it is hashed. */
-function download(backup: Backup): Promise<void> {
-    progress(`downloading backup ${backup.name}`);
-    return withDownload(backup, async (file) => {
-        fs.renameSync(file, workPath("snapshot.db"));
-        const { revision } = (await fetchManifest(backup))!;
-        if (Number.isSafeInteger(revision)) {
-            recordFact("revision", String(revision));
-        }
-        recordFact("downloaded", "yes");
-        await checkHash(backup, workPath("snapshot.db"));
+/** Returns how many pods the Job has had, this one included. */
+function countPod(): Promise<number> {
+    return waitFor("the Job", async () => {
+        const job = variable("JOB_NAME");
+        const count = Number(await readField("job", job, `.metadata.annotations.${POD_COUNT}`)) + 1;
+        await patch("job", job, { metadata: { annotations: { [POD_COUNT]: String(count) } } });
+        return count;
     });
 }
 
-/** Compacts before it saves: a restore discards old revisions anyway, and with them the file might exceed the quota. */
-async function saveSnapshot({ etcd, replayer, caveats }: Rebuilt): Promise<string[]> {
-    await replayer.compact(replayer.revision);
-    await etcd.call("Maintenance/Defragment", {}, 20 * MINUTE);
-    await receiveSnapshot(etcd, fs.createWriteStream(workPath("snapshot.db"), SNAPSHOT_WRITING));
-    return caveats;
+/** The member's volume gets the data only once that is tested, and its plan approved. */
+async function prepareAndDeliver(
+    request: Request,
+    situation: Situation,
+    state: State,
+): Promise<{ plan: PreparedRestore; source: Source; cluster?: ServingCluster }> {
+    const measuring = findFinalVolume(request);
+    if (situation.servingUrl) {
+        await checkRollbackPossible(request, state);
+    }
+    const source = await fetchSource(request, situation, async (bytes) => {
+        refuseFarOverQuota(bytes);
+        checkRoom(request, situation, await measuring, bytes);
+    });
+    const data = await prepareData(request, situation, source);
+    checkRoom(request, situation, await measuring, measureData());
+    const plan = await awaitApproval(request, situation, source, data);
+    await deliver(request, situation);
+    return { plan, source, cluster: data.cluster };
+}
+
+function fetchSource(
+    request: Request,
+    situation: Situation,
+    checkSize: (bytes: number) => Promise<void>,
+): Promise<Source> {
+    const given = variable("SOURCE");
+    const value = given.slice(given.indexOf(":") + 1);
+    if (given.startsWith("upload:")) {
+        return receiveFromCommand(Number(value), checkSize);
+    }
+    return given.startsWith("file:")
+        ? fetchFromVolume(request, situation, value, checkSize)
+        : fetchFromStore(given, situation, checkSize);
+}
+
+/** A restore ends when the applications can log in, and the data that it has replaced is safe. */
+async function finish(request: Request): Promise<string> {
+    const state = await awaitOutcome(request);
+    await discard(request);
+    if (!state.isCompleted) {
+        return `the request ${request.id} was refused or superseded`;
+    }
+    consequence.text = RESTORED;
+    await deleteUpload(request, variable("SOURCE"));
+    const authRevision = await checkLogins(memberUrl(request.ordinal));
+    await writeState({
+        // No member has created this root. Without the record, they would refuse it after auth was turned off and on again.
+        root: isAuthDesired() ? "made" : undefined,
+        logins: process.env.LOGINS ?? "",
+        "logins-revision": String(authRevision ?? ""),
+        "logins-recovered": request.id,
+    }).catch((error: unknown) => log(`cannot record the users in the cluster state: ${errorMessage(error)}`));
+    await saveSafetyCopy(request, state);
+    return "the data is restored, and the logins work";
+}
+
+/** Fails the Job, and with it `pulumi up`. The Job replaces a pod that was terminated. */
+async function fail({ isCommanded }: Request, error: unknown): Promise<never> {
+    const code = error instanceof Failure ? error.code : "internal";
+    const text = errorMessage(error).replace(/\s+/g, " ").replace(/\.$/, "");
+    log(`FAILED (${code}): ${text}. ${consequence.text}`);
+    if (code === "stopped") {
+        process.exitCode = EXIT_TERMINATED;
+    } else {
+        const isRestored = consequence.text.startsWith(RESTORED);
+        const retry = isRestored
+            ? "Run pulumi up again to finish the update. If that fails too, first run 'pulumi config rm-all recoverFrom recoverSnapshot confirmRollback && pulumi up', and then etcd-cluster doctor"
+            : "Fix that or change recoverSnapshot, then run pulumi up again";
+        const problem = `${isRestored ? "not finished" : "not restored"}: ${text}`;
+        const message = [problem, consequence.text, ...(isCommanded ? [] : [retry])].join(". ");
+        await emitJobEvent({ type: "Warning", reason: "Failed", message });
+    }
+    throw new Failure(code, formatRestoreFailure(text, consequence.text));
 }

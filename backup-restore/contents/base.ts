@@ -4,7 +4,7 @@ import * as path from "path";
 
 import type { Backup } from "../catalogue/names";
 import { call, clusterName, reporting } from "../store/client";
-import { Failure, sha256OfFile } from "../support";
+import { Failure, hashFile } from "../support";
 import { inDirectory, snapshotIn } from "../work-directory";
 import { fetchManifest } from "./usable";
 
@@ -38,7 +38,7 @@ function describeDownload(directory: string, totalBytes: number): string {
 }
 
 export async function checkHash(backup: Backup, file: string): Promise<void> {
-    if ((await sha256OfFile(file)) !== (await fetchManifest(backup))?.sha256) {
+    if ((await hashFile(file)) !== (await fetchManifest(backup))?.sha256) {
         throw new Failure("read-back", `${backup.files[1]!} does not match the SHA-256 in its manifest`);
     }
 }

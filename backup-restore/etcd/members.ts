@@ -10,10 +10,12 @@ export function connectTo(url: string): Promise<Connection> {
     return Connection.open(url, logIn, tls);
 }
 
+/** As in the scripts, trailing line breaks are not part of the password. */
+export const readRootPassword = (): string => fs.readFileSync(variable("PASSWORD_FILE"), "utf8").replace(/\n+$/, "");
+
 /** It does not rely on the setting `auth`, because a backup before a change runs with the new settings and the old members. */
 async function logIn(connection: Connection): Promise<string> {
-    // As in the scripts, trailing line breaks are not part of the password.
-    const password = fs.readFileSync(variable("PASSWORD_FILE"), "utf8").replace(/\n+$/, "");
+    const password = readRootPassword();
     try {
         return (await connection.call("Auth/Authenticate", { name: "root", password })).token;
     } catch (error) {

@@ -14,19 +14,22 @@ export type Flags = Record<string, string | number | boolean>;
 /** A member of a cluster of one never uses its peer URL. */
 const PEER = "http://127.0.0.1:1";
 const START_TIMEOUT = 10 * MINUTE;
+const TOOL_TIMEOUT = 30 * MINUTE;
 
 const running = new Set<ChildProcess>();
 process.on("exit", () => running.forEach((child) => child.kill("SIGKILL")));
 
+let version: string | undefined;
+
 /** The version of this pod's etcd, such as 3.6.18. */
 export const readEtcdVersion = (): string =>
-    /Version: (\S+)/.exec(execFileSync("etcd", ["--version"], { encoding: "utf8" }))![1]!;
+    (version ??= /Version: (\S+)/.exec(execFileSync("etcd", ["--version"], { encoding: "utf8" }))![1]!);
 
 /** Runs a snapshot command of etcdutl, or of etcdctl, which had them up to etcd 3.4. It throws the tool's error without its log. */
 export async function runSnapshotTool(...args: string[]): Promise<string> {
     const tool = readEtcdVersion().startsWith("3.4.") ? "etcdctl" : "etcdutl";
     try {
-        return (await promisify(execFile)(tool, ["snapshot", ...args])).stdout;
+        return (await promisify(execFile)(tool, ["snapshot", ...args], { timeout: TOOL_TIMEOUT })).stdout;
     } catch (error) {
         const text = errorMessage(error);
         const line = /^(Error|panic|fatal error).*/m.exec(text)?.[0] ?? text.trim().split("\n").at(-1)!;

@@ -1,11 +1,12 @@
-/** Deletes what the recovery window no longer needs. Other cluster IDs are left alone, because clusters may share a name. */
+/** Deletes what the recovery window no longer needs. Clusters may share a name, so of other cluster IDs it covers only those that this stack has replaced. */
 import { join } from "path";
 
 import { endOfRun, type Contents, type History } from "../catalogue/histories";
 import type { Backup } from "../catalogue/names";
 import { isBefore, listHistories, listHours, listDirectories, LOGINS } from "../contents/listing";
 import { fetchUsable } from "../contents/usable";
-import { list, remove } from "../store/client";
+import { call, list, remove } from "../store/client";
+import { REPLACED_GRACE } from "../store/replaced";
 import { DAY, HOUR, log, SECOND } from "../support";
 
 /** Whether thinning must keep `base`: only a base holds changed users and roles, or can start a window after a hole. */
@@ -62,6 +63,18 @@ export async function applyRetention(current: History, window: number, now = Dat
             .slice(0, -1)
             .filter((hour) => isBefore(hour, Math.min(kept[0]?.time ?? now, now - window)));
         await removeAll(history, history.bases.filter(isSurplus), unneeded);
+    }
+    if (histories.some(({ bases }) => bases.length > 0)) {
+        await removeReplaced(current.clusterId, now - Math.max(window, REPLACED_GRACE));
+    }
+}
+
+/** Deletes the archives of the IDs that were replaced before that time. */
+async function removeReplaced(currentId: string, before: number): Promise<void> {
+    for (const { clusterId, time } of await call("listReplaced", currentId)) {
+        for (const history of time < before ? await listHistories(clusterId) : []) {
+            await removeAll(history, history.bases, [...(await listHours(history)), LOGINS, ""]);
+        }
     }
 }
 

@@ -1,13 +1,11 @@
 /** The temporary etcd of a replay, which starts from a base. */
-import { createHmac, randomBytes } from "crypto";
-import * as fs from "fs";
-import * as path from "path";
-
 import { Connection } from "../../etcd-client/connection";
 import { withSnapshot } from "../../etcd-client/snapshot-file";
 import type { Backup } from "../catalogue/names";
 import { withBase } from "../contents/base";
+import { disarmAlarms } from "../etcd/alarms";
 import { fetchAuthRevision } from "../etcd/logins";
+import { ANY_AUTH_REVISION, createSigner, type Signer } from "../etcd/root-token";
 import { readEtcdVersion, restoreSnapshot, TemporaryEtcd } from "../etcd/temporary";
 import { errorMessage } from "../support";
 import { Leases } from "./leases";
@@ -20,8 +18,6 @@ import { renewAllLeases } from "./renewal";
 export type Mode = "exact" | "patient";
 const ELECTION_TIMEOUTS: Record<Mode, number> = { exact: 1000, patient: 10_000 };
 export const PATIENT_TTL = 15;
-
-const DISARM = 2;
 
 /** Turns a base into a data directory, and returns its leases. */
 export const restoreBase = (base: Backup, target: string): Promise<Leases> =>
@@ -39,24 +35,21 @@ export async function withScratch<T>(
     leases: Leases,
     work: (etcd: Connection) => Promise<T>,
 ): Promise<T> {
-    const key = randomBytes(32).toString("hex");
-    await using temporary = await launch(directory, key, mode);
+    const signer = createSigner(directory);
+    await using temporary = await launch(directory, signer, mode);
     const { url, peerUrl } = temporary;
-    const authRevision = await temporary.awaitAnswer(() => probeAuthRevision(url, key));
-    using etcd = await Connection.open(url, () => Promise.resolve(rootToken(key, authRevision)));
+    const authRevision = await temporary.awaitAnswer(() => probeAuthRevision(url, signer));
+    using etcd = await Connection.open(url, () => Promise.resolve(signer.sign(authRevision)));
     void renewAllLeases(etcd, peerUrl, () => Math.max(leases.shortestTtl, mode === "patient" ? PATIENT_TTL : 0));
     // A base may have been taken under alarm NOSPACE.
-    for (const alarm of (await etcd.call("Maintenance/Alarm")).alarms) {
-        await etcd.call("Maintenance/Alarm", { action: DISARM, ...alarm });
-    }
+    await disarmAlarms(etcd);
     return await work(etcd);
 }
 
-function launch(directory: string, key: string, mode: Mode): Promise<TemporaryEtcd> {
-    fs.writeFileSync(path.join(directory, "key"), key, { mode: 0o600 });
+function launch(directory: string, signer: Signer, mode: Mode): Promise<TemporaryEtcd> {
     const experimental = readEtcdVersion().startsWith("3.5.") ? "experimental-" : "";
     const flags = {
-        "auth-token": `jwt,sign-method=HS256,priv-key=${path.join(directory, "key")}`,
+        "auth-token": signer.flag,
         "election-timeout": ELECTION_TIMEOUTS[mode],
         // One revision is one transaction, however large.
         "max-txn-ops": 100_000_000,
@@ -74,15 +67,7 @@ function launch(directory: string, key: string, mode: Mode): Promise<TemporaryEt
     return TemporaryEtcd.start(directory, flags, { GOMAXPROCS: "1" });
 }
 
-/** Reads need a token with exactly the current auth revision. AuthStatus, which returns it, accepts a higher one. */
-async function probeAuthRevision(url: string, key: string): Promise<number> {
-    const etcd = await Connection.open(url, () => Promise.resolve(rootToken(key, 1e15)));
+async function probeAuthRevision(url: string, signer: Signer): Promise<number> {
+    const etcd = await Connection.open(url, () => Promise.resolve(signer.sign(ANY_AUTH_REVISION)));
     return fetchAuthRevision(etcd).finally(() => etcd.close());
-}
-
-/** Signs a JWT for root with the temporary etcd's own key, so that the replay needs no password. */
-function rootToken(key: string, revision: number): string {
-    const encoded = (value: object) => Buffer.from(JSON.stringify(value)).toString("base64url");
-    const claims = `${encoded({ alg: "HS256", typ: "JWT" })}.${encoded({ username: "root", revision })}`;
-    return `${claims}.${createHmac("sha256", key).update(claims).digest("base64url")}`;
 }

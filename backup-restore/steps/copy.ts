@@ -12,7 +12,7 @@ import { prepareNewVolume } from "../store/new-volume";
 import { remoteName } from "../store/rclone";
 import { compress, downloadSnapshot, type PackedSnapshot } from "../store/snapshots";
 import { claimDirectory } from "../store/writer";
-import { blaming, Failure, log, sha256OfFile, variable } from "../support";
+import { blaming, Failure, log, hashFile, variable } from "../support";
 import { snapshotIn } from "../work-directory";
 import { deleteAbandoned, uploadMakingRoom } from "./expire";
 import { readRecord, writeRecord, type SavedSnapshot, type StepContext } from "./records";
@@ -59,7 +59,7 @@ async function readBack(
 ): Promise<number> {
     const { file } = packed;
     await downloadSnapshot(store, packed, snapshot);
-    const [sha256, listed] = await Promise.all([sha256OfFile(snapshot), store.list(file)]);
+    const [sha256, listed] = await Promise.all([hashFile(snapshot), store.list(file)]);
     if (sha256 !== saved.sha256) {
         throw new Failure(
             "read-back",

@@ -4,8 +4,10 @@ import { text } from "stream/consumers";
 
 import { groupBackups, isBase, isSafetyBackup, parseManifest, type Backup, type Manifest } from "../catalogue/names";
 import { countKept, findAbandoned, findExpired, type Keep } from "../catalogue/retention";
-import type { Directory } from "../store/directory";
+import { Directory } from "../store/directory";
 import type { Key } from "../store/encryption";
+import { remoteName } from "../store/rclone";
+import { listReplacedClusters, REPLACED_GRACE } from "../store/replaced";
 import { hashStoredSnapshot } from "../store/snapshots";
 import { errorMessage, Failure, log, variable } from "../support";
 import type { StoredSnapshot } from "./records";
@@ -37,14 +39,41 @@ async function deleteBackup(store: Directory, { files }: Backup): Promise<void> 
     }
 }
 
-/** `current` is the backup that was just published. */
-export async function deleteExpired(store: Directory, current: string): Promise<void> {
-    const all = await listBackups(store);
-    // The archiver deletes its bases itself, with their segments.
-    const backups = process.env.KEEP_BASES ? all.filter((backup) => !isBase(backup)) : all;
+/** The archiver deletes its bases itself, with their segments. */
+const listExpiring = async (store: Directory): Promise<Backup[]> =>
+    (await listBackups(store)).filter((backup) => !(process.env.KEEP_BASES && isBase(backup)));
+
+/** `current` is the backup that was just published. `scratch` is a local directory. */
+export async function deleteExpired(store: Directory, current: string, scratch: string): Promise<void> {
+    const backups = await listExpiring(store);
     for (const backup of findExpired(backups, current, readKeep())) {
         await deleteBackup(store, backup);
     }
+    // The counts of `keep` apply to the backups of all these IDs together.
+    for (const { clusterId, time } of await listReplacedClusters(path.basename(store.remote), scratch)) {
+        const directory = new Directory(remoteName(clusterId));
+        const earlier = await listExpiring(directory).catch(unlessMissing);
+        backups.push(...earlier);
+        const isRecent = Date.now() - time < REPLACED_GRACE;
+        for (const backup of findExpired(backups, current, readKeep()).filter((each) => earlier.includes(each))) {
+            if (!isRecent || (backup !== earlier.at(-1) && (await checkOrdinary(directory, backup)))) {
+                await deleteBackup(directory, backup);
+            }
+        }
+    }
+}
+
+function unlessMissing(error: unknown): Backup[] {
+    if (error instanceof Failure && error.code === "missing") {
+        return [];
+    }
+    throw error;
+}
+
+/** Whether its manifest shows that it is no safety backup. */
+async function checkOrdinary(store: Directory, backup: Backup): Promise<boolean> {
+    const manifest = await readManifest(store, backup).catch(() => undefined);
+    return manifest !== undefined && !isSafetyBackup(manifest);
 }
 
 /** Such snapshots would fill the store if every run failed. Nothing here fails the backup: the directory may not even exist yet. */
@@ -128,8 +157,7 @@ async function deleteExpiredEarly(store: Directory): Promise<string | undefined>
         return `No backup was deleted, because the newest one, ${newest!.name}, could not be read back intact. If its encryption key is missing, add that to the Secret. If it is damaged, delete its two files`;
     }
     for (const backup of expired) {
-        const manifest = await readManifest(store, backup).catch(() => undefined);
-        if (manifest && !isSafetyBackup(manifest)) {
+        if (await checkOrdinary(store, backup)) {
             await deleteBackup(store, backup);
         }
     }

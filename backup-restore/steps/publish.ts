@@ -25,7 +25,7 @@ export async function publish({ directory, signal }: StepContext): Promise<strin
     await recordSuccess(location, readRecord(directory, "save"));
     try {
         if (isDeleting) {
-            await deleteExpired(store, name);
+            await deleteExpired(store, name, directory);
         }
     } catch (error) {
         // The step succeeds, because a retry would only add another backup.

@@ -1,7 +1,7 @@
 /** Runs the steps of a backup, which contract.ts lists. A snapshot in the store is a backup only once the last step has written its manifest. */
 import { BACKUP_STEPS, type BackupStep } from "../contract";
 import { call } from "../store/client";
-import { errorMessage, Failure } from "../support";
+import { errorMessage, Failure, unlessAborted } from "../support";
 import { copy } from "./copy";
 import { publish } from "./publish";
 import { readRecord, writeRecord, type BackupRequest, type StepContext } from "./records";
@@ -19,13 +19,9 @@ const STEPS: Record<BackupStep, { run: (context: StepContext) => Promise<string 
 
 /** Runs one step in this container, and reports it. It returns the step's message, if any, or throws a `Failure`. */
 export async function runStep(step: BackupStep, context: StepContext): Promise<string | void> {
-    const { signal } = context;
-    const stopped = new Promise<never>((_, reject) =>
-        signal?.addEventListener("abort", () => reject(signal.reason as Error)),
-    );
     const recording = recordStep(step);
     try {
-        return await Promise.race([STEPS[step].run(context), stopped]);
+        return await unlessAborted(STEPS[step].run(context), context.signal);
     } catch (error) {
         const failure = explain(error, STEPS[step].cause);
         await recordFailure(failure);

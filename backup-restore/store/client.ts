@@ -36,6 +36,7 @@ export const availableStores = (): StoreName[] => (process.env.STORES ?? "own").
 /** The cluster's name in the current store. */
 export const clusterName = (): string => variable(currentStore() === "own" ? "SET_NAME" : "SOURCE_NAME");
 
+const START_LIMIT = 10 * MINUTE;
 const PATIENCE = 10 * SECOND;
 let reportWait: ((text: string) => void) | undefined;
 
@@ -66,7 +67,7 @@ export async function call<N extends Name>(
     request: RequestOf<N>,
     input?: () => AsyncIterable<Buffer>,
 ): Promise<ResultOf<N>[]> {
-    const socket = await connect(operation === "stop" ? 0 : 10 * MINUTE);
+    const socket = await connect(operation === "stop" ? 0 : START_LIMIT);
     const limit = silenceLimit(operation);
     let failure: unknown;
     socket
@@ -101,6 +102,15 @@ export async function call<N extends Name>(
         throw failure ?? error;
     } finally {
         socket.destroy();
+    }
+}
+
+/** Makes the pod's couriers end with this process, even if that is killed. A Job's pod ends only with its last container. */
+export async function holdCouriers(): Promise<void> {
+    for (const store of (process.env.COURIERS?.split(" ") ?? []) as StoreName[]) {
+        const socket = await inStore(store, () => connect(START_LIMIT));
+        socket.on("error", () => {}).unref();
+        await send(socket, { kind: "request", operation: "hold", request: undefined });
     }
 }
 

@@ -2,6 +2,7 @@
  * The store's operations. They run in the courier, which has the credentials, and client.ts calls them by name. Each takes a request
  * and a context, and yields its results. Paths are relative to the store's directory for the cluster's name.
  */
+import { once } from "events";
 import * as fs from "fs";
 import * as path from "path";
 
@@ -24,6 +25,7 @@ import {
     type LogEntry,
     type Options,
 } from "./rclone";
+import { listReplacedClusters, type ReplacedCluster } from "./replaced";
 import { downloadSnapshot, type PackedSnapshot } from "./snapshots";
 import { claimDirectory } from "./writer";
 
@@ -220,6 +222,25 @@ const claim = ({ clusterId }: { clusterId: string }, { directory, signal }: Cont
 
 const check = (_: undefined, { directory, signal }: Context): Promise<void> => checkStore(directory, signal);
 
+async function* listReplaced(currentId: string, { directory }: Context): AsyncGenerator<ReplacedCluster> {
+    yield* await listReplacedClusters(currentId, directory);
+}
+
 const stop = (): Promise<void> => process.exit(0);
 
-export const OPERATIONS = { list, listNeighbors, put, get, fetch, delete: remove, keys, claim, check, stop };
+const hold = (_: undefined, { signal }: Context): Promise<void> => once(signal, "abort").then(stop);
+
+export const OPERATIONS = {
+    list,
+    listNeighbors,
+    listReplaced,
+    put,
+    get,
+    fetch,
+    delete: remove,
+    keys,
+    claim,
+    check,
+    stop,
+    hold,
+};

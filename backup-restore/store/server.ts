@@ -9,7 +9,7 @@ import { receiveItems, receiveMessages, send, courierPath, type Message, type St
 type Operation = (request: never, context: Context) => AsyncIterable<unknown> | Iterable<unknown> | Promise<void>;
 
 /** All that the courier of a source does, whatever its credentials would allow. */
-const READ_ONLY = ["list", "listNeighbors", "get", "fetch", "keys", "stop"];
+const READ_ONLY = ["list", "listNeighbors", "get", "fetch", "keys", "hold"];
 
 /** `more` has the operations that a higher layer adds. */
 export function serveStore(store: StoreName = "own", more: Record<string, Operation> = {}): net.Server {

@@ -24,8 +24,7 @@ export async function claimDirectory(directory: Directory, scratch: string): Pro
         return;
     }
     const file = path.join(scratch, WRITER);
-    const recorded = await fetchWriter(directory, file);
-    if (recorded.length > 0 && !recorded.some((line) => own.includes(line))) {
+    if (isOfOther(await fetchWriter(directory, file), own)) {
         throw new Failure(
             "shared",
             `${directory.remote} belongs to the cluster from which these volumes were copied, so nothing was written or deleted. Set another prefix in backup, and run pulumi up. Only if the original is gone for good, delete the file 'writer' in that directory instead. See docs/backups.md, 'A copy of the cluster'`,
@@ -37,6 +36,14 @@ export async function claimDirectory(directory: Directory, scratch: string): Pro
     await directory
         .upload(file, WRITER, { flags: ["--no-check-dest"] })
         .catch((error: unknown) => log(`the directory's writer is not recorded: ${errorMessage(error)}`));
+}
+
+const isOfOther = (recorded: string[], own: string[]): boolean =>
+    recorded.length > 0 && !recorded.some((line) => own.includes(line));
+
+/** Whether another cluster writes to the directory, or this one cannot tell. */
+export async function checkForeign(directory: Directory, scratch: string): Promise<boolean> {
+    return !isVolume() && isOfOther(await fetchWriter(directory, path.join(scratch, WRITER)), await fetchOrigin());
 }
 
 /** A record that a lifecycle rule has moved to a cold storage class counts as one that the rule has deleted. */
@@ -54,8 +61,13 @@ async function fetchWriter(directory: Directory, file: string): Promise<string[]
 
 const readLines = (file: string): string[] => fs.readFileSync(file, "utf8").split("\n").filter(Boolean);
 
-/** This cluster's lines, as far as they can be read. In a restore pod, only the container `place` can, and leaves them in a file. */
-async function fetchOrigin(): Promise<string[]> {
+/** In a restore pod, the courier has no token. So the other container leaves it the lines in a file. */
+export async function leaveOrigin(results?: string): Promise<void> {
+    fs.writeFileSync(workPath("origin"), (await fetchOrigin(results)).join("\n"));
+}
+
+/** This cluster's lines, as far as they can be read. `results` is the name of the results ConfigMap. */
+async function fetchOrigin(results = process.env.RESULTS_NAME): Promise<string[]> {
     if (fs.existsSync(workPath("origin"))) {
         return readLines(workPath("origin"));
     }
@@ -65,7 +77,6 @@ async function fetchOrigin(): Promise<string[]> {
         const hash = createHash("sha256").update(fs.readFileSync(ca)).digest("hex").slice(0, 16);
         lines.push(`namespace ${variable("POD_NAMESPACE")}, API server CA ${hash}`);
     }
-    const results = process.env.RESULTS_NAME;
     const uid = results && (await readField("configmap", results, ".metadata.uid").catch(() => ""));
     return uid ? [...lines, `ConfigMap ${uid}`] : lines;
 }

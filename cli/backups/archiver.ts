@@ -6,6 +6,7 @@ import type { V1Pod } from "@kubernetes/client-node";
 
 import {
     ARCHIVER_SCRIPT,
+    CONTINUOUS,
     END,
     EXIT_NOT_RESTORABLE,
     LISTING_CONTAINER,
@@ -17,18 +18,16 @@ import {
 import { SHELL, ARCHIVER_CONTAINER, millisecondsAgo, pointSelector } from "../../components/etcd-cluster/for-cli";
 import { hasOwnVersion } from "../cluster/contract-version";
 import { extractError, waitForExit } from "../cluster/kubectl";
-import { allContainers, createdAt } from "../cluster/pods";
+import { createdAt } from "../cluster/pods";
 import { findObject, type Objects, type View } from "../cluster/view";
 import { readLines } from "../support/lines";
 import { Refusal, UsageError } from "../terminal/errors";
 import { log, printable } from "../terminal/output";
 import { startReader } from "./reader";
 
-/** Without the archiver's pod, the template of a restore shows it: its retention leaves the bases to the archiver. */
 export function isContinuous(view: Objects): boolean {
-    const template = findObject(view, "Job", view.cluster.names.replayTemplate)?.spec?.template.spec;
-    const keepsBases = allContainers(template).some(({ env }) => env?.some(({ name }) => name === "KEEP_BASES"));
-    return keepsBases || findArchiver(view) !== undefined;
+    const template = findObject(view, "Job", view.cluster.names.replayTemplate);
+    return template?.metadata?.annotations?.[CONTINUOUS] !== undefined || findArchiver(view) !== undefined;
 }
 
 /** The newest pod in which the archiver runs. An older one may be Ready, but have another store than a restore would read. */

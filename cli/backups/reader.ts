@@ -33,7 +33,7 @@ export async function startReader(cluster: Cluster, limits = LIMITS): Promise<Re
     const template = await cluster.get<V1Job>("job", cluster.names.backupList);
     if (!template) {
         throw new Error(
-            `Job ${cluster.names.backupList} does not exist. Set backup to the store that you want to list, then run pulumi up. If backup is set, the Job was deleted, so run ${REFRESHING_UPDATE}. See docs/backups.md, 'Enable backups'.`,
+            `Job ${cluster.names.backupList} does not exist. Set backup, or recoverStore to only read a store, then run pulumi up. If one is set, the Job was deleted, so run ${REFRESHING_UPDATE}. See docs/backups.md, 'Enable backups'.`,
         );
     }
     refuseOtherVersion([template]);

@@ -1,10 +1,9 @@
 /** Reads and changes the objects of the cluster that a command works on. */
 import type { KubernetesObject, V1Pod } from "@kubernetes/client-node";
 
+import { RESTORE_CONTAINER, restoreScript, type RestoreStep } from "../../backup-restore/contract";
 import {
     ETCDCTL,
-    RESTORE_CONTAINER,
-    restoreScript,
     scriptOf,
     SHELL,
     CONTAINER,
@@ -12,7 +11,6 @@ import {
     type Call,
     type ClusterState,
     type Names,
-    type RestoreStep,
 } from "../../components/etcd-cluster/for-cli";
 import { quoted } from "../terminal/output";
 import { guarded, succeeding, type Kubectl, type Outcome, type RunOptions } from "./kubectl";

@@ -2,6 +2,7 @@
 import { PVC_TEMPLATE, REFRESHING_UPDATE } from "../../components/etcd-cluster/for-cli";
 import { quorumSurvives, quorumSurvivesForNow } from "../cluster/evidence";
 import type { Code } from "../cluster/reason";
+import { findUnsavedRollback, saveSafetyCopyCommand } from "../cluster/safety-copies";
 import { desiredReplicas, findPvc, type Member, type View } from "../cluster/view";
 import { newSnapshotName } from "../support/local-file";
 import { wasNeverReady } from "./deadlines";
@@ -86,6 +87,19 @@ function fenced(found: Case): Advice {
     return inspect(FENCED, advice.filter(Boolean).join("\n"))(found);
 }
 
+/** The member's quarantined data may be the last copy of some writes, so only a person may discard it. */
+function quarantineFull({ view, member, command }: Case): Advice {
+    const isUnsaved = findUnsavedRollback(view) !== undefined;
+    return {
+        data: "The quarantined data is kept. It may hold writes that the cluster lacks.",
+        advice: isUnsaved
+            ? "The pod rejoins once the safety copy of the rollback is saved. A restore that still runs does that by itself."
+            : `This discards that data. To keep it, run instead: ${raiseStorageSize(view)}`,
+        next: isUnsaved ? saveSafetyCopyCommand(view.cluster) : command(`member replace ${member.ordinal}`),
+        manual: "docs/troubleshooting.md, 'A member was replaced'",
+    };
+}
+
 /** A surplus ordinal's report of data blocks the bootstrap even after its PVC was deleted, because no pod is left to withdraw it. */
 function bootstrapWaiting(found: Case): Advice {
     const { view } = found;
@@ -156,6 +170,7 @@ export const CAUSES = {
                 UNCHANGED,
             )(found),
     ],
+    "held-quarantine": ["quarantine-full", quarantineFull],
     "held-rolled-back": [
         "volume-rolled-back",
         setting(

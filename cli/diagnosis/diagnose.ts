@@ -173,10 +173,10 @@ function unappliedChange({ pendingChange }: View): Found {
 }
 
 /** Reports users that a recovery has reverted. Only the rollout Job applies `clients`, and this command's recovery does not run it. */
-function staleLogins(view: View): Found {
-    const { logins, recovered = "", "logins-recovered": applied = "" } = view.state ?? {};
+export function staleLogins(view: View): Found {
+    const { logins, "logins-revision": revision, recovered = "", "logins-recovered": applied = "" } = view.state ?? {};
     return (
-        Boolean(logins) &&
+        Boolean(logins || revision) &&
         recovered !== applied &&
         rolloutState(view) !== "running" && {
             id: "logins-outdated",

@@ -16,11 +16,20 @@ import {
     type Request,
 } from "../cluster/recovery-request";
 import { LOST } from "../cluster/safety-copies";
-import { memberAt, memberNamed, readView, readViewOfObjects, type Member, type View } from "../cluster/view";
+import {
+    memberAt,
+    memberNamed,
+    memberReason,
+    readView,
+    readViewOfObjects,
+    type Member,
+    type View,
+} from "../cluster/view";
 import { awaitView, deleteVolume } from "../cluster/wait";
 import { afterFirstChange, EXIT, Refusal } from "../terminal/errors";
 import { log } from "../terminal/output";
 import { carryOut, type Plan, type Result, type Step } from "../terminal/plan";
+import { checkRecoveredLogins } from "./logins";
 import { planContinuation, type RecoveryOptions } from "./plan";
 import { deleteRestoreJob } from "./restore-job";
 import { RestoreProgress } from "./restore-progress";
@@ -57,11 +66,18 @@ export async function follow(
         await replaceLostVolume(cluster, step).catch(afterFirstChange());
     }
     const since = performance.now();
-    const isStuck = (member: Member) =>
-        !member.report && !member.isReady && performance.now() - since > (isUnreachable(member) ? GRACE_MS : START_MS);
+    const isStuck = (member: Member): boolean => {
+        const waited = performance.now() - since;
+        return member.report
+            ? lacksSpace(member) && waited > GRACE_MS
+            : !member.isReady && waited > (isUnreachable(member) ? GRACE_MS : START_MS);
+    };
     const view = await awaitView(cluster, "all members", ({ members }) =>
         members.every((each) => isHealthy(each) || isStuck(each)),
     );
+    const stale = request.backup
+        ? undefined
+        : await checkRecoveredLogins(view, memberAt(view, requestedOrdinal(request)));
     const lost = view.members.find((member) => !isHealthy(member));
     if (request.backup && findRestoreJob(view, request)) {
         await deleteRestoreJob(cluster);
@@ -75,10 +91,17 @@ export async function follow(
     if (lost) {
         // The request stays, because it fences an old member that returns.
         const next = cluster.command(`member replace ${lost.ordinal}`);
-        const text = `The cluster serves, but ${lost.name} has not returned. If its volume is lost for good, run: ${next}`;
+        const problem = lacksSpace(lost)
+            ? "has no space beside its quarantined data, which may hold newer writes. Raise storageSize, or to discard that data"
+            : "has not returned. If its volume is lost for good";
+        const text = `The cluster serves, but ${lost.name} ${problem}, run: ${next}`;
         return { value: { ...value, next }, text: text + undoLine, code: EXIT.unhealthy };
     }
     await withdraw(view, request);
+    if (stale) {
+        const text = `The cluster serves again. ${stale.problem} Run: ${stale.next}`;
+        return { value: { ...value, next: stale.next }, text, code: EXIT.unhealthy };
+    }
     return {
         value,
         text: `recovered${alreadyDone ? " by the earlier command" : ""}: all ${view.members.length} members are Ready${undoLine}`,
@@ -108,6 +131,8 @@ const replaceLostVolume = (cluster: Cluster, { member: name, claim }: Step): Pro
             return deleteVolume(cluster, member);
         };
     });
+
+const lacksSpace = (member: Member): boolean => memberReason(member).code === "held-quarantine";
 
 const isUnreachable = ({ pod, execError, isReady }: Member): boolean =>
     (execError !== undefined && !isReady) ||

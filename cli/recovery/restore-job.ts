@@ -1,13 +1,8 @@
 /** Creates the restore Job from the templates that the program publishes. The Job owns its permissions, so they end with it. */
 import type { KubernetesObject, V1Job } from "@kubernetes/client-node";
 
-import {
-    parseLog,
-    parseRestoreStatus,
-    RESTORE_CONTAINER,
-    type RestoreStatus,
-    type RestoreVariables,
-} from "../../components/etcd-cluster/for-cli";
+import { RESTORE_CONTAINER, type RestoreStatus, type RestoreVariables } from "../../backup-restore/contract";
+import { attempt, parseLog } from "../../components/etcd-cluster/for-cli";
 import { inheritedAnnotations } from "../cluster/annotations";
 import { inRestoreJob, type Cluster } from "../cluster/cluster";
 import { copyPodTemplate } from "../cluster/job-template";
@@ -19,7 +14,7 @@ import { printable } from "../terminal/output";
 
 /** Removes a finished Job whose command was killed. */
 const TTL_SECONDS = 3600;
-/** Well within the times after which scripts/backup/lib/approval.sh takes the command for killed. */
+/** Well within the times after which backup-restore/restore/progress.ts takes the command for killed. */
 const ATTENDANCE_MS = 5000;
 
 /** Creates the Job suspended, so that its pod never starts without its permissions. It changes nothing until its request is written. */
@@ -89,7 +84,8 @@ export async function fetchRestoreStatus(cluster: Cluster, request: string): Pro
     if (/forbidden/i.test(stderr)) {
         throw new Error(`this command needs the permission pods/exec: ${printable(stderr.trim())}`);
     }
-    return parseRestoreStatus(stdout);
+    // The answer may be cut short.
+    return attempt(() => JSON.parse(stdout) as RestoreStatus);
 }
 
 /** Shows the Job, as long as `work` lasts, that this command is still there. */

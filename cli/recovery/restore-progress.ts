@@ -1,5 +1,5 @@
 /** The command's part once a restore is requested: it reports what the Job does, and steps in where the Job cannot go on. */
-import { RESTORE_CONTAINER } from "../../components/etcd-cluster/for-cli";
+import { parseRestoreFailure, RESTORE_CONTAINER } from "../../backup-restore/contract";
 import { isRollbackAlarm } from "../cluster/membership";
 import { findPodFailure, pollJob } from "../cluster/pods";
 import {
@@ -19,7 +19,7 @@ import { unsavedError } from "./safety-copy";
 
 export class RestoreProgress {
     private readonly report = logOnce();
-    /** "CAUSE: TEXT", if the Job has failed. */
+    /** The termination message, if the Job has failed. */
     private failure?: string;
     private hasEnded = false;
     private hasRestartedJob = false;
@@ -107,7 +107,7 @@ export class RestoreProgress {
         }
         const template = needsBackup ? cluster.names.replayTemplate : cluster.names.restoreTemplate;
         if (this.hasRestartedJob || !findObject(view, "Job", template)) {
-            const why = this.failure?.replace(/\. The data is restored.*/s, "") ?? "its Job has ended early";
+            const why = this.failure ? parseRestoreFailure(this.failure).text : "its Job has ended early";
             throw hasCheckedLogins
                 ? unsavedError(view, this.request, why)
                 : new Error(

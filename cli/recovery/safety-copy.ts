@@ -1,6 +1,6 @@
 /**
  * The data that a rollback has replaced. The member keeps it on its volume, until the restore Job has backed it up or this command has
- * saved it to a local file. See scripts/backup/lib/safety.sh.
+ * saved it to a local file. See backup-restore/restore/safety.ts.
  */
 import * as fs from "fs";
 import * as path from "path";

@@ -6,7 +6,6 @@ export * from "./contract/log-lines";
 export * from "./contract/pod-report";
 export * from "./contract/reason-codes";
 export type * from "./contract/requests";
-export * from "./contract/restore-job";
 export * from "./contract/safety-copy";
 export * from "./contract/shared-constants";
 export * from "./contract/template-fields";

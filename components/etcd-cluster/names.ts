@@ -72,14 +72,14 @@ export const namesOf = (name: string) => ({
     beforeChange: `${name}-before-change`,
     /** The Job that decides whether a change needs a backup. Pulumi waits for it before changing the StatefulSet. */
     backupGate: `${name}-backup-gate`,
-    /** The Job that tests the store when the backup settings change. */
-    backupCheck: `${name}-backup-check`,
+    /** The Job that tests the store when the backup settings change, or else the mirror of the Node.js image. */
+    backupCheck: cutToJobName(`${name}-backup-check`),
     /** The Job that searches the store before a new stack's first start. It stays suspended until the rollout resumes it. */
     backupSurvey: `${name}-backup-survey`,
     /** The Job that makes an empty `backup.volume` writable. It stays suspended until a backup pod resumes it. */
     backupVolume: `${name}-backup-volume`,
     /** The suspended Job that `etcd-cluster backup list` copies. */
-    backupList: `${name}-backup-list`,
+    backupList: cutToJobName(`${name}-backup-list`),
     /** The Deployment that exports the backup results as metrics. */
     backupMetrics: `${name}-backup-metrics`,
     /** The Deployment behind continuous backups. */

@@ -7,10 +7,10 @@ import * as path from "path";
 import { BACKUP_STEPS, type BackupStep } from "../../backup-restore/contract";
 import { OTHER_ETCDS } from "../../tools/toolchain/pins";
 import { Pod, Site } from "../support/archive/archiver";
+import { Kubernetes } from "../support/archive/kubernetes";
 import { VERSIONS, type Members } from "../support/archive/members";
 import { saveSnapshot } from "../support/archive/prepare";
 import { keepVariables } from "../support/shell/backup";
-import { waitFor } from "../support/shell/wait";
 
 const KEEP_ONE = keepVariables({ last: 1, hourly: 0, daily: 0, weekly: 0 });
 const OLD = "20250101T000000Z-1";
@@ -152,6 +152,30 @@ describe("a backup", () => {
             assert.deepEqual(left(), []);
         }));
 
+    it("expires the backups of the IDs that this stack has replaced, but not their last ones or safety backups at once", () =>
+        Site.with({}, async (site) => {
+            const names = [1, 2, 3].map((day) => `2025010${day}T000000Z-1-${randomUUID()}`);
+            const files = {
+                ...backupFiles(names[0]!),
+                ...backupFiles(names[1]!, "before a rollback"),
+                ...backupFiles(names[2]!),
+            };
+            const ids = { recent: "a1", old: "a2", unrecorded: "a3", foreign: "a4" };
+            const inDirectory = (id: string) =>
+                Object.entries(files).map(([name, text]) => [`${site.members.name}/${id}/${name}`, text]);
+            await site.store.putAll(Object.fromEntries(Object.values(ids).flatMap(inDirectory)));
+            await site.store.put(`${site.members.name}/${ids.foreign}/writer`, "ConfigMap other\n");
+            const daysAgo = (days: number) => Math.floor(Date.now() / 1000) - days * 86_400;
+            const record = `${ids.recent}:${daysAgo(6)} ${ids.old}:${daysAgo(8)} ${ids.foreign}:1 a5:1`;
+            new Kubernetes(site.members).set("configmap/unused", { data: { "replaced-clusters": record } });
+            const left = () => Object.values(ids).map((id) => site.files(new RegExp(`^${id}/.*json$`)).length);
+
+            assert.match(await backUp(site, keepVariables({ last: 7, hourly: 0, daily: 0, weekly: 0 })), /^proven: /);
+            assert.deepEqual(left(), [3, 3, 3, 3]);
+            assert.match(await backUp(site, KEEP_ONE), /^proven: /);
+            assert.deepEqual(left(), [2, 0, 3, 3]);
+        }));
+
     it("gets no manifest if its snapshot was deleted meanwhile", () =>
         Site.with({}, async (site) => {
             const verdict = await backUp(
@@ -188,29 +212,20 @@ describe("a backup", () => {
 });
 
 describe("a safety backup", () => {
-    /** Plays place.sh: has the first member compared, runs `meanwhile`, and delivers that member's data with the record. */
+    /** Has the first member compared, runs `meanwhile`, and backs up that member's data. Returns the name, or the failure. */
     async function takeSafetyBackup(site: Site, meanwhile?: () => Promise<unknown>, changes = ""): Promise<string> {
-        const pod = site.archiver({ SOURCE: "file:x", SAFETY_STORE: "yes", POD_UID: randomUUID() }, "");
-        const directory = path.join(pod.work, "archiver/safety");
-        const request = async (step: string, goal: string) => {
-            fs.appendFileSync(`${pod.work}/facts`, `safety-step ${step}\n`);
-            const outcome = () =>
-                new RegExp(`^(${goal}|failed) .*`, "m").exec(fs.readFileSync(`${pod.work}/facts`, "utf8"));
-            return (await waitFor(goal, outcome, { limit: 120, report: () => pod.log }))[0];
-        };
-        fs.mkdirSync(directory, { recursive: true });
-        fs.writeFileSync(`${directory}/facts`, `target ${site.members.url(0)}\n`);
-        pod.start("restore");
-        const checked = await request("check", "safety-checked");
-        if (checked.startsWith("failed")) {
-            return checked;
+        const pod = site.archiver({ POD_UID: randomUUID() }, "");
+        const compared = await pod.step<object>({ step: "prepareSafety" });
+        if (compared.failure) {
+            return compared.failure;
         }
         await meanwhile?.();
-        const comparison = fs.readFileSync(`${directory}/comparison`, "utf8").trim();
-        const record = `taken=2027-01-01T00:00:00Z last-revision=${await site.members.revision()} confirmation=a@b ${comparison} ${changes}`;
-        fs.writeFileSync(`${directory}/facts`, record.replaceAll(" ", "\n").replaceAll("=", " "));
-        fs.renameSync(await saveSnapshot(site.members), `${directory}/snapshot.db`);
-        return request("backup", "safety-backup");
+        const comparison = Object.entries(compared.result!).map((pair) => pair.join("="));
+        const argument = `nonce store taken=2027-01-01T00:00:00Z last-revision=${await site.members.revision()} confirmation=a@b ${comparison.join(" ")} ${changes}`;
+        fs.mkdirSync(path.join(pod.work, "archiver/safety"), { recursive: true });
+        fs.renameSync(await saveSnapshot(site.members), path.join(pod.work, "archiver/safety/snapshot.db"));
+        const { result, failure } = await pod.step<string>({ step: "backUpSafety", argument });
+        return failure ?? result!;
     }
 
     it("is verified against what the members reported before, and deletes no other backup", () =>
@@ -218,13 +233,10 @@ describe("a safety backup", () => {
             const { members } = site;
             const left = await putFiles(site, { [`${OLD}-${randomUUID()}.db`]: "abandoned" });
             await members.put("a", "1");
-            assert.match(
-                await takeSafetyBackup(site, () => members.put("a", "2")),
-                /^safety-backup 20270101T000000Z-3-/,
-            );
+            assert.match(await takeSafetyBackup(site, () => members.put("a", "2")), /^20270101T000000Z-3-/);
             const compact = async () =>
                 members.call("kv/compaction", { revision: await members.put("a", "3"), physical: true });
-            assert.match(await takeSafetyBackup(site, compact), /^safety-backup 20270101T000000Z-4-/);
+            assert.match(await takeSafetyBackup(site, compact), /^20270101T000000Z-4-/);
             assert.deepEqual(
                 manifestsOf(site).map(({ revision, members: answered, agreed, reason }) => [
                     revision,
@@ -265,6 +277,6 @@ describe("a safety backup", () => {
                 "latin1",
             );
             await site.members.launch(0);
-            assert.match(await takeSafetyBackup(site), /^failed .*the data of \S+ differs .* Choose another member/);
+            assert.match(await takeSafetyBackup(site), /^hash: the data of \S+ differs .* Choose another member/);
         }));
 });

@@ -92,7 +92,7 @@ describe("preparing a restore", () => {
                 assert.equal(await restored.access("web", "word"), "allowed");
                 assert.equal(await restored.access(), "user name is empty");
                 assert.deepEqual(restored.users, { from: "cluster", coming: ["ops"], leftOut: ["app-old", "fired"] });
-                assert.deepEqual([restored.fact("keys"), restored.fact("current-keys")], ["1", "1"]);
+                assert.deepEqual([restored.data.keys, restored.data.cluster!.size.keys], [1, 1]);
             });
 
             it("lets no lease expire while the users are set", async () => {
@@ -128,9 +128,9 @@ describe("preparing a restore", () => {
                 const quota = 6 * MEBI;
                 assert.ok(fs.statSync(snapshot).size > 1.5 * quota);
                 const restored = await restore({ snapshot, stack, env: { QUOTA_BYTES: String(quota) } });
-                assert.equal(restored.fact("keys"), "1000");
+                assert.equal(restored.data.keys, 1000);
                 assert.ok(Number((await restored.call("maintenance/status")).dbSize) < quota);
-                assert.ok(Number(restored.fact("bytes")) < quota);
+                assert.ok(restored.data.bytes < quota);
             });
         });
     }
@@ -174,7 +174,7 @@ describe("preparing a restore", () => {
             const { from, coming, leftOut } = restored.users;
             assert.deepEqual([from, leftOut], ["cluster", ["app-prod", "ops"]]);
             assert.deepEqual(coming.sort(), [...ODD_NAMES, "certified"].sort());
-            assert.equal(restored.fact("auth-revision"), (await stack.call("auth/status")).authRevision);
+            assert.equal(String(restored.data.cluster!.authRevision), (await stack.call("auth/status")).authRevision);
         });
     }
 
@@ -191,10 +191,7 @@ describe("preparing a restore", () => {
             assert.equal(await restored.access("app-prod", "prod"), REJECTED);
             assert.equal(await restored.access("app", "word"), "allowed");
             assert.deepEqual(restored.users, { from: "source", coming: ["ops"], leftOut: ["app-prod"] });
-            assert.deepEqual(
-                [restored.fact("keys"), restored.fact("current-keys")],
-                ["2", isServing ? "0" : undefined],
-            );
+            assert.deepEqual([restored.data.keys, restored.data.cluster?.size.keys], [2, isServing ? 0 : undefined]);
         });
     }
 
@@ -207,9 +204,9 @@ describe("preparing a restore", () => {
         assert.equal(await restored.access("ops", "secret"), REJECTED);
         assert.deepEqual((await restored.call("auth/role/list")).roles, ["client:app", "root"]);
         assert.deepEqual(restored.users, { from: "cluster", coming: [], leftOut: ["app-prod", "ops"] });
-        assert.equal(restored.fact("current-revision"), String(revision));
-        assert.ok(Number(restored.fact("current-bytes")) > 0);
-        assert.doesNotMatch(fs.readFileSync(`${restored.directory}/work/facts`, "utf8"), /taking a snapshot/);
+        assert.equal(restored.data.cluster!.size.revision, revision);
+        assert.ok(restored.data.cluster!.size.bytes > 0);
+        assert.doesNotMatch(restored.log, /taking a snapshot/);
     });
 
     it("takes the source's users instead with --users, and names those of the cluster as left out", async () => {
@@ -282,7 +279,7 @@ describe("preparing a restore", () => {
             ["user name is empty", "allowed"],
         );
         assert.deepEqual(restored.users.coming, ["ops"]);
-        assert.equal(fs.existsSync(`${restored.directory}/work/proof/unprotected`), false);
+        assert.equal(fs.existsSync(`${restored.dataDirectory}/unprotected`), false);
     });
 
     it("turns auth off if the stack has it off, and keeps root only where the cluster has one", async () => {
@@ -298,7 +295,7 @@ describe("preparing a restore", () => {
                 "ops",
                 ...(isServing ? ["root"] : []),
             ]);
-            assert.ok(fs.existsSync(`${restored.directory}/work/proof/unprotected`));
+            assert.ok(fs.existsSync(`${restored.dataDirectory}/unprotected`));
         }
     });
 
@@ -330,7 +327,7 @@ describe("preparing a restore", () => {
 
     it("restores a source of an older etcd", async () => {
         const { snapshot } = await production(ETCD_34);
-        const restored = await restore({ snapshot, stack: await cluster(), env: { DESIRED_VERSION: ETCD } });
+        const restored = await restore({ snapshot, stack: await cluster() });
         assert.equal(await restored.access("ops", "secret", "a"), "allowed");
     });
 
@@ -361,10 +358,10 @@ describe("preparing a restore", () => {
         it("a source from a newer etcd, with the version that fits", async () => {
             const { snapshot } = await production();
             const stack = await cluster(PREVIOUS_ETCD);
-            const prepared = preparation({ snapshot, stack, env: { DESIRED_VERSION: PREVIOUS_ETCD } });
+            const prepared = preparation({ snapshot, stack });
             const fitting = Object.values(TESTED_VERSIONS).at(-1)!;
             assert.match((await prepared.prepare())!, new RegExp(`^version: .* Set version to ${fitting} `));
-            assert.equal(fs.existsSync(`${prepared.directory}/work/proof`), false);
+            assert.equal(fs.existsSync(prepared.dataDirectory), false);
         });
 
         it("a source whose keys exceed the quota, with sizes that fit", async () => {
@@ -375,9 +372,7 @@ describe("preparing a restore", () => {
             const advice = /^size: .* quotaBackendBytes to (\d+)Mi and storageSize to at least (\d+)Mi/.exec(failure!)!;
             const quota = Number(advice[1]) * MEBI;
             assert.equal(Number(advice[2]) * MEBI, volumeSizeFor(quota));
-            const bytes = Number(
-                (await restore({ snapshot, stack, env: { QUOTA_BYTES: String(quota) } })).fact("bytes"),
-            );
+            const { bytes } = (await restore({ snapshot, stack, env: { QUOTA_BYTES: String(quota) } })).data;
             // The backup of a full database is a little larger than its quota.
             await restore({ snapshot, stack, env: { QUOTA_BYTES: String(Math.floor(bytes * 0.98)) } });
         });

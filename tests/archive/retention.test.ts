@@ -10,6 +10,7 @@ import { Outbox } from "../../backup-restore/record/outbox";
 import { applyRetention } from "../../backup-restore/record/retention";
 import { Site } from "../support/archive/archiver";
 import { GeneratedHistory } from "../support/archive/generated";
+import { Kubernetes } from "../support/archive/kubernetes";
 import { waitFor } from "../support/shell/wait";
 
 const HOUR = 3_600_000;
@@ -50,6 +51,30 @@ describe("the archiver's retention", () => {
             const windowStart = new Date(began + 46 * HOUR).toISOString();
             assert.deepEqual(await site.restored(windowStart, (etcd) => etcd.values()), { hour: "25" });
             await site.assertRestores();
+        }));
+
+    it("deletes the archive of an ID that this stack has replaced before the window and a week ago", () =>
+        Site.with({}, async (site) => {
+            const files: Record<string, string | Buffer> = {};
+            for (const id of ["a1", "a2", "a3"]) {
+                const history = new GeneratedHistory(
+                    id,
+                    1,
+                    0,
+                    (name, content) => (files[`${site.members.name}/${name}`] = content),
+                );
+                history.base(0, "x");
+            }
+            await site.store.putAll(files);
+            const daysAgo = (days: number) => Math.floor((Date.now() - days * 24 * HOUR) / 1000);
+            const data = { "replaced-clusters": `a1:${daysAgo(6)} a2:${daysAgo(8)}` };
+            new Kubernetes(site.members).set("configmap/unused", { data });
+            const first = site.archiver({ WINDOW_SECONDS: "3600" });
+            await first.caughtUp();
+            await first.terminate();
+            site.archiver({ WINDOW_SECONDS: "3600" });
+            await waitFor("the deletion", () => site.files(/^a2\//).length === 0, { limit: 120 });
+            assert.deepEqual([site.files(/^a1\//).length > 0, site.files(/^a3\//).length > 0], [true, true]);
         }));
 
     it("is not run by a copy of the cluster in another Kubernetes cluster, which adds nothing either", () =>

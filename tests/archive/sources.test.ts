@@ -37,9 +37,12 @@ describe("the source of a restore", () => {
             const methods = new Set<string | undefined>();
             site.store.intercept = ({ method }) => void methods.add(method);
             const env = { STORES: "source", SOURCE_NAME: site.members.name };
-            const { facts, text } = await site.replay("backup:latest", "life abc\n", env);
-            assert.deepEqual([facts.fetched, facts.revision], ["yes", String(revision)], text);
-            assert.equal(JSON.parse(facts.source!).isOwn, false);
+            const { source, text } = await site.replay("backup:latest", { clusterId: "abc" }, env);
+            assert.deepEqual(
+                [source?.revision, source?.stored?.store, source?.stored?.point.isOwn],
+                [revision, "source", false],
+                text,
+            );
             assert.deepEqual(
                 [...methods].filter((method) => method !== "GET" && method !== "HEAD"),
                 [],
@@ -51,7 +54,7 @@ describe("the source of a restore", () => {
             const name = await putBackup(site, `${site.members.name}/a1`, 7);
             site.store.intercept = ({ method, url }) =>
                 method === "GET" && url!.split("?")[0]!.endsWith(".db") ? sleep(10_500) : undefined;
-            assert.match((await site.replay(`backup:${name}`, "life a1\n")).facts.doing!, /downloading: 0 of 1 MB/);
+            assert.match((await site.replay(`backup:${name}`, { clusterId: "a1" })).log, /downloading: 0 of 1 MB/);
         }));
 
     it("refuses to replay onto a base of a newer etcd, with the version that fits", () =>
@@ -75,13 +78,13 @@ describe("the source of a restore", () => {
             await putBackup(site, `${cluster}/a1`, 2, "snapshoT");
             const damaged = await site.replay("backup:latest");
             assert.match(damaged.text, new RegExp(`^choice: .*SHA-256.* The preceding good point is backup:${good} `));
-            assert.equal(damaged.facts.fetched, undefined);
+            assert.equal(damaged.snapshot, undefined);
 
             const newer = await putBackup(site, `${cluster}/b2`, 3);
-            const { facts, snapshot } = await site.replay(`backup:${good}`, undefined, { STACK: "a/b" });
+            const { source, snapshot } = await site.replay(`backup:${good}`, undefined, { STACK: "a/b" });
             assert.equal(fs.readFileSync(snapshot!, "utf8"), "snapshot");
-            assert.deepEqual([facts.name, facts.size, facts.revision, facts.newer], [good, "8", "1", `${newer} b2`]);
-            assert.equal(JSON.parse(facts.source!).isOwn, true);
+            assert.deepEqual([source!.name, source!.revision, source!.newer!.name], [good, 1, newer]);
+            assert.equal(source!.stored!.point.isOwn, true);
             assert.deepEqual(fs.readdirSync(path.join(path.dirname(snapshot!), "archiver")), []);
 
             const foreign = await site.replay(`backup:${await putBackup(site, "other/c3", 4)}`);
@@ -102,7 +105,7 @@ describe("the source of a restore", () => {
                 query.stderr,
                 /waiting for the store to list its files \(10 s\)\n(.*\n)*error: the store has not answered/,
             );
-            assert.match(restore.facts.doing!, /^waiting for the store/);
+            assert.match(restore.log, /: waiting for the store/);
             assert.match(restore.text, /^store: the store has not answered/);
         }));
 });
@@ -115,7 +118,7 @@ describe("the temporary pod for queries", () => {
                 [".db", ".json"].map((end) => [`${site.members.name}/a1/${name}${end}`, "{}"]),
             );
             await site.store.putAll(Object.fromEntries(files));
-            const pod = site.archiver({}, "idle");
+            const pod = site.archiver({ COURIERS: "own" }, "idle");
             await waitFor("the pod", () => fs.existsSync(`${pod.work}/queried`));
             const listed = async (which: string) => (await pod.query(["backups", which, "a1"])).map(({ name }) => name);
             assert.deepEqual([await listed("all"), await listed("newest")], [bases, bases.slice(1)]);

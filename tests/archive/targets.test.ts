@@ -52,11 +52,11 @@ describe("a restore from the archive", () => {
             await archiver.caughtUp();
             const revision = await site.members.put("a", "1");
             await archiver.caughtUp();
-            const { facts } = await site.replay("backup:latest");
+            const { name } = (await site.replay("backup:latest")).source!;
             await site.members.put("a", "2");
             await archiver.caughtUp();
-            const confirmed = await site.replay("backup:latest", `selector ${facts.name}\nlife none\n`);
-            assert.deepEqual([confirmed.facts.name, confirmed.facts.revision], [facts.name, String(revision)]);
+            const confirmed = await site.replay("backup:latest", { confirmedName: name });
+            assert.deepEqual([confirmed.source!.name, confirmed.source!.revision], [name, revision]);
         }));
 
     it("keeps short leases during the replay, lets them expire afterwards, and brings no ended lease back", () =>

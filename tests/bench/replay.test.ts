@@ -65,9 +65,9 @@ describe("reading continuous backups", function () {
             await archiver.caughtUp();
             archiver.kill();
             assert.equal(site.files(/\.db/).length, 1);
-            const rateOf = async (env?: NodeJS.ProcessEnv) => {
+            const rateOf = async () => {
                 const restore = (revision: number) =>
-                    secondsFor(async () => assert.ok((await site.replay(revision, undefined, env)).snapshot));
+                    secondsFor(async () => assert.ok((await site.replay(revision)).snapshot));
                 return count / ((await restore(base + count)) - (await restore(base)));
             };
             const rates: Record<string, number[]> = { "members, saturated": [], "members, 64 clients": [], replay: [] };
@@ -76,7 +76,6 @@ describe("reading continuous backups", function () {
                 rates["members, 64 clients"]!.push(10_000 / (await secondsFor(() => members.flood(10_000, value))));
                 rates.replay!.push(await rateOf());
             }
-            rates["replay of 0.2.0"] = [await rateOf(await site.released())];
             for (const [name, all] of Object.entries(rates)) {
                 const ratios = ["members, 64 clients", "members, saturated"].map(
                     (base) => median(all) / median(rates[base]!),

@@ -251,12 +251,6 @@ describe("the rollout's search for causes", () => {
         assert.equal(terminalCause(shell, 1100, "2 storage wait none"), "");
         assert.equal(terminalCause(shell, 1185, "2 storage final none"), "");
         assert.equal(terminalCause(shell, 1275, "1 storage final none"), "1 storage final none");
-        const of = (ordinal: number) =>
-            new Shell(ROLLOUT)
-                .has("state/causes", "1 storage final none\n- image final gone")
-                .run(`TERMINAL_SECONDS=0\nterminal_cause ${ordinal}`)
-                .out.join();
-        assert.deepEqual([of(1), of(2)], ["1 storage final none", "- image final gone"]);
         assert.equal(new Shell(ROLLOUT).run("terminal_cause").status, 0);
     });
 });

@@ -39,7 +39,6 @@ describe("a reconcile round", () => {
         "publish_reconcile",
         "epoch_reconcile",
         "scale_down_reconcile",
-        "data_prune_quarantine",
         "join_promote",
         "preflight_recovery",
         "recovery_begin",
@@ -66,17 +65,14 @@ describe("a reconcile round", () => {
         "disk_record_member_id publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url";
 
     it("runs every step in order, on followers and on the leader", () => {
-        assert.equal(round(""), `${HEALTHY} data_prune_quarantine scale_down_reconcile settled leaderless 0`);
+        assert.equal(round(""), `${HEALTHY} scale_down_reconcile settled leaderless 0`);
         assert.equal(
             round(metrics(1, 1)),
-            "disk_record_member_id publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url data_prune_quarantine scale_down_reconcile settled leaderless 0",
+            "disk_record_member_id publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url scale_down_reconcile settled leaderless 0",
         );
-        assert.equal(
-            round("", undefined, 7),
-            `${HEALTHY} data_prune_quarantine scale_down_reconcile settled leaderless 0`,
-        );
+        assert.equal(round("", undefined, 7), `${HEALTHY} scale_down_reconcile settled leaderless 0`);
         const leaving =
-            "disk_record_member_id publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url data_prune_quarantine again leaderless 0";
+            "disk_record_member_id publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url again leaderless 0";
         assert.equal(round("scale_down_reconcile() { return 1; }"), leaving, "the next round comes soon");
     });
 
@@ -171,7 +167,7 @@ describe("a reconcile round", () => {
         const snapshot = hint("configured 1 a f", "recover-from 1 a f", "recovered 1 a f");
         assert.match(snapshot, / unset it before you choose an ordinal/);
         assert.doesNotMatch(snapshot, /replace/, "a repeated restore would overwrite newer data");
-        assert.equal(hint("configured 1 a f", "superseded 1 a f"), snapshot);
+        assert.equal(hint("configured 1 a f"), snapshot);
         for (const over of ["recovered 1 a", "recovery-refused 1 a"]) {
             assert.match(
                 hint("configured 1 a", "recover-from 1 a", over),
@@ -442,25 +438,5 @@ describe("the ConfigMap and the StatefulSet", () => {
 
     it("are read independently, so members can leave without the ConfigMap", () => {
         assert.equal(poll("", new Shell(START)), "no yes,no yes");
-    });
-});
-
-describe("quarantined data", () => {
-    const isKept = (used: string, code = always) => {
-        const shell = new Shell(START).has("data/set-aside/db");
-        const { said } = shell.run(
-            `df() { echo Filesystem; echo '/dev/x 1 1 1 ${used} /'; }\n${code}\ndata_prune_quarantine`,
-        );
-        assert.doesNotMatch(said, /ash:/, "a non-number is never compared");
-        return shell.file("data/set-aside/db") !== undefined;
-    };
-
-    it("is deleted when the volume fills up", () => {
-        assert.equal(isKept("69%"), true);
-        assert.equal(isKept("70%"), false);
-        assert.equal(isKept("100%"), false);
-        assert.equal(isKept("-"), true);
-        assert.equal(isKept("100%", never), true);
-        assert.equal(new Shell(START).run("clock_every() { echo asked; }\ndata_prune_quarantine").out.join(), "");
     });
 });

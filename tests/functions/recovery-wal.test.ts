@@ -87,7 +87,7 @@ describe("the free space for a recovery", () => {
 });
 
 describe("restoring a member's own database", () => {
-    const restore = (shell: Shell, code = "") =>
+    const restore = (shell: Shell, code = "restore_record_replaced() { :; }") =>
         shell.run(`
             etcdutl() { "$2" "$3" "$@"; }
             status() { echo 'hash, 7, 1, 2 kB'; }
@@ -145,6 +145,17 @@ describe("restoring a member's own database", () => {
         assert.deepEqual([marks({}), marks({ ETCD_ENABLE_V2: "true" })], [undefined, "yes"]);
     });
 
+    it("records the ID that it replaces once, before the nine last ones", () => {
+        const recorded = (earlier: string) =>
+            survivor("applied")
+                .clusterState("formed c2", `replaced-clusters ${earlier}`)
+                .run("cluster_state_read; date() { echo 5; }; restore_record_replaced").out;
+        assert.deepEqual(recorded("c1:4 ".repeat(10)), [
+            `cluster_state_set replaced-clusters c2:5${" c1:4".repeat(9)}`,
+        ]);
+        assert.deepEqual(recorded("c2:4"), []);
+    });
+
     it("cancels the copy if the request was lost while the original is still whole", () => {
         const shell = survivor("applied").clusterState("formed unknown");
         assert.match(restore(shell).said, /the request was refused or withdrawn/);
@@ -153,7 +164,7 @@ describe("restoring a member's own database", () => {
 
     it("never cancels the copy once the original may be gone, even if the request was lost", () => {
         const shell = survivor("applied");
-        restore(shell, "du() { kill -9 $$; }");
+        restore(shell, 'free_space_reclaim() { if [ ! -e "$DATA_DIR" ]; then kill -9 $$; fi; }');
         assert.equal(shell.file("data/life"), undefined, "it was killed while it retired the original");
         shell.clusterState("formed unknown").run("wget() { return 1; }; restore_resume");
         assert.equal(shell.file("data/life"), "0 a");

@@ -21,7 +21,7 @@ describe("a revocation", () => {
     function reconcile(shell: Shell, list: string[], roles = "client:a", stubs = ""): string[] {
         return shell.has("secrets/clients/list", list.join("\n")).run(`${WRITES}
             clients_find_voter() { :; }
-            logins_record() { :; }; applied_stamp() { :; }
+            logins_record() { :; }; applied_auth_revision() { :; }
             etcd_ctl() {
                 shift
                 case "$*" in

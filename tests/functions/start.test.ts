@@ -56,19 +56,6 @@ describe("data on the volume", () => {
             assert.equal(failed("3", list, `${name}() { return 1; }`), "no", name);
         }
     });
-
-    it("is quarantined if the volume has enough free space", () => {
-        const quarantine = (free: number, file = "unlaunched") => {
-            const shell = new Shell(START).has("data/default.etcd/db", "data").has("data/set-aside/db", "older");
-            shell.has(`data/${file}`);
-            shell.run(`du() { echo 1000; }\ndf() { printf 'head\\n/dev/x 1 1 ${free} 1%% /\\n'; }\ndata_quarantine`);
-            assert.equal(shell.file("data/joining") ?? shell.file("data/default.etcd/db"), undefined);
-            return shell.file("data/set-aside/db");
-        };
-        assert.equal(quarantine(2001), "data");
-        assert.equal(quarantine(2000), undefined);
-        assert.equal(quarantine(2001, "joining"), "older", "the voters also have a learner's data");
-    });
 });
 
 describe("member/start.sh decides", () => {

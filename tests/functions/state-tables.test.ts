@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
+import { UPLOADED } from "../../components/etcd-cluster/contract/entry-points";
 import { scriptNames, SCRIPTS, SHIPPED } from "../../tools/support/scripts";
 import { keysOf } from "../support/contract-types";
 
@@ -79,11 +80,13 @@ function keysWrittenBy(script: string): string[] {
     return withOrdinalAsN([...single, ...jsonKeys(json), ...patched]);
 }
 
-const writtenKeys = unique(scripts.flatMap(keysWrittenBy));
+/** Only backup-restore/restore/ writes these. */
+const RESTORE_KEYS = ["rollback", "rolled-back", "safety-copy", "safety-saved"];
+const writtenKeys = unique([...scripts.flatMap(keysWrittenBy), ...RESTORE_KEYS]);
 const readKeys = withOrdinalAsN(captures(ALL_CODE, /\bcluster_state_get "?([a-z][\w$-]*)/g));
 // The annotation `bootstrapped` belongs to the cluster-state ConfigMap.
 const annotations = captures(codeOf("lib/cluster-state.sh"), /\b(etcd-cluster\/(?!bootstrapped)[a-z-]+)/g);
-const volumeFiles = filesIn("DATA_ROOT", ALL_CODE);
+const volumeFiles = [...filesIn("DATA_ROOT", ALL_CODE), UPLOADED];
 
 const STATE_KEYS = keysOf(["cluster-state", "ClusterState"]);
 
@@ -166,7 +169,8 @@ describe("the names that outlive a release", () => {
             initialClusterSize kept kept-generation formation member-N formed root epoch-N repair downgrade storage-N v2-N
             recovery-begun recovered recovered-members recovery-refused recovery-hold
             rolled-out logins logins-recovered rollback empty-N storage-migration retained-volumes pvc-metadata lock revisions
-            revoked revoked-N restart rotated surveyed users-applied safety-copy safety-saved`,
+            revoked revoked-N restart rotated surveyed users-applied safety-copy safety-saved
+            logins-revision replaced-clusters rolled-back`,
         );
     });
 

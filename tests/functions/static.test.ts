@@ -137,6 +137,7 @@ describe("every script", () => {
     const WALL_CLOCK = {
         "backup/": "date -u +%s",
         "lib/snapshot.sh": "date -u +%s",
+        "member/recovery/restore.sh": "date -u +%s",
         "replace/replace.sh": "date -u +%s",
         "replace/lost.sh": 'date -u -d "@$(($(date -u +%s)',
         "lib/kept.sh": 'date -u -d "@$time"',

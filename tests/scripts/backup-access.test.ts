@@ -27,9 +27,9 @@ describe("access to the backup store", () => {
     async function assertWorks(access: Access): Promise<Backup> {
         assert.equal(await Backup.check(cluster, access), "");
         const backup = await Backup.take(cluster, access);
-        const { file, verdict, fact } = await Backup.fetch(cluster, access, "latest");
+        const { file, verdict, source } = await Backup.fetch(cluster, access, "latest");
         assert.ok(file, verdict);
-        assert.ok(fact("backup").includes(backup.name), fact("backup"));
+        assert.equal(source!.name, backup.name);
         return backup;
     }
 

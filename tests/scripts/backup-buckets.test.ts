@@ -33,9 +33,9 @@ describe("the backup store", () => {
     }
 
     async function assertRestores(access: Access | undefined, backup: Backup): Promise<void> {
-        const { file, verdict, fact } = await Backup.fetch(cluster, access, "latest");
+        const { file, verdict, source } = await Backup.fetch(cluster, access, "latest");
         assert.ok(file, verdict);
-        assert.ok(fact("backup").includes(backup.name), fact("backup"));
+        assert.equal(source!.name, backup.name);
     }
 
     const list = async (access?: Access): Promise<string[]> =>

@@ -7,6 +7,7 @@ import * as path from "path";
 
 import { CHECKOUT } from "../../tools/support/paths";
 import { Backup, STEPS, Store, type Access } from "../support/shell/backup";
+import { setRollbackAlarm } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";
 import { environment, imageWith } from "../support/shell/environment";
 
@@ -30,21 +31,16 @@ describe("a compressed and encrypted backup", () => {
         return { env: store.env, secrets: { ...store.secrets, ...Object.fromEntries(files) } };
     }
 
-    const writes = async (action: string) => {
-        const { code, output } = await cluster.pod(0).exec(["/toolbox/sh", "/scripts/member/writes.sh", action], 60);
-        assert.equal(code, 0, output);
-    };
-
     before(async () => {
         [KEY, OTHER_KEY].forEach((key) => environment().leaks.forbid(key));
         cluster = await Cluster.ready({ replicas: 1 });
         store = await Store.start(path.join(environment().root, "store-encryption"));
         store.backup = { compression: "gzip", encryptionKeySecret: "backup-key" };
         await cluster.etcdctl(cluster.pod(0), ["put", "kept", VALUE]);
-        await writes("stop");
+        await setRollbackAlarm(cluster.pod(0).clientUrl, cluster.password, "ACTIVATE");
         // `kubectl create secret --from-file` keeps the file's line break.
         backup = await Backup.take(cluster, withKeys({ key: `${KEY}\n` }), { STACK: "production" });
-        await writes("resume");
+        await setRollbackAlarm(cluster.pod(0).clientUrl, cluster.password, "DEACTIVATE");
         stored = path.join(backup.folder, `${backup.name}.db.gz.enc`);
     });
 
@@ -198,9 +194,9 @@ describe("a compressed and encrypted backup", () => {
         const manifest = fs.readFileSync(store.file(backup.folder, `${name}.json`), "utf8");
         assert.doesNotMatch(manifest, /storedSize|namespace/);
 
-        const { file, verdict, fact, restore } = await Backup.fetch(cluster, withKeys({ key: KEY }), "latest");
+        const { file, verdict, source, restore } = await Backup.fetch(cluster, withKeys({ key: KEY }), "latest");
         assert.ok(file, verdict);
-        assert.match(fact("backup"), new RegExp(`^backup:${name}, revision \\d+ at .* \\(ID \\w+\\)$`));
+        assert.match(source!.description, new RegExp(`^backup:${name}, revision \\d+ at .* \\(ID \\w+\\)$`));
         assert.equal(sha256(fs.readFileSync(file)), sha256(fs.readFileSync(store.file(backup.folder, `${name}.db`))));
         await restore.prepareAndPlace("0 word backup-word.db");
     });

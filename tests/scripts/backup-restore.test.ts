@@ -1,5 +1,5 @@
 // Restores a backup from a real S3 server, both into a cluster that lost all its disks and into one that never
-// bootstrapped. The copy onto the volume is tested in tests/functions/backup-restore.test.ts, and with a real kubectl exec
+// bootstrapped. The copy onto the volume is tested in tests/archive/restore-job.test.ts, and with a real kubectl exec
 // in tests/e2e/drills/restore.test.ts.
 import assert from "node:assert/strict";
 import * as fs from "fs";
@@ -82,10 +82,10 @@ describe("restoring a backup", () => {
                 cluster.pod(0).wipeData();
                 await cluster.createPods();
                 await cluster.saysUnready(cluster.pod(0), /WAITING to join/);
-                const { file, verdict, fact, restore } = await Backup.fetch(cluster, store, "latest", clusterId);
+                const { file, verdict, source, restore } = await Backup.fetch(cluster, store, "latest", clusterId);
                 assert.ok(file, verdict);
                 assert.match(
-                    fact("backup"),
+                    source!.description,
                     new RegExp(`^backup:${name}, revision .* namespace ${cluster.namespace}, stack prod\\)$`),
                 );
                 await ask(cluster, 0);
@@ -200,7 +200,7 @@ describe("restoring from a bucket that two clusters of one name share", () => {
                     const fetched = await Backup.fetch(cluster, store, choice, clusterId);
                     assert.ok(fetched.file, fetched.verdict);
                     assert.match(
-                        fetched.fact("backup"),
+                        fetched.source!.description,
                         new RegExp(`^backup:${production.name}, .* stack production\\)$`),
                     );
                 }

@@ -72,10 +72,12 @@ describe("after a crash", () => {
         // The old quarantine directory cannot be deleted while it is a mount point.
         const mount = await pod.exec(["/toolbox/mount", "-t", "tmpfs", "none", "/var/run/etcd/set-aside"], 10);
         assert.equal(mount.code, 0, mount.output);
+        await pod.exec(["/toolbox/touch", "/var/run/etcd/set-aside/expendable"], 10);
         await pod.api.set("up");
         await cluster.waitFor("a failure half way", () => /deciding how to start failed/.test(pod.said));
         assert.ok(fs.existsSync(pod.path("data/default.etcd")));
         await pod.kill9();
+        fs.writeFileSync(pod.path("data/set-aside/expendable"), "");
         await pod.start();
         await cluster.allReady();
         assert.ok(!(await cluster.settledAt(2)).some(({ id }) => id === removed), `${removed} is back`);

@@ -1,39 +1,39 @@
-// Quarantined data is kept while the volume has enough free space. The volume here is small enough for the test to
-// fill.
+// Quarantined data on a volume that is small enough for the test to fill.
 import assert from "node:assert/strict";
 import { execFileSync } from "child_process";
 import * as fs from "fs";
 
 import { Cluster } from "../support/shell/cluster";
-import { sleep } from "../support/shell/wait";
 
 /** etcd preallocates a third of this for its WAL. */
 const MEGABYTES = 400;
-const FILLER = 180;
 
-describe("quarantined data", () => {
-    it("is deleted when the volume fills up, and not before", async () => {
-        await Cluster.with({ replicas: 1 }, async (cluster) => {
-            const pod = cluster.pod(0);
-            const volume = pod.path("data");
+describe("the data of a majority that returns after a recovery", () => {
+    it("is kept although the volume has no space for both, and its member joins once it has", async () => {
+        const env = { VETO_SECONDS: "2", ETCD_QUOTA_BACKEND_BYTES: String(250 << 20) };
+        await Cluster.with({ replicas: 2, env }, async (cluster) => {
+            const [survivor, absent] = [cluster.pod(0), cluster.pod(1)];
+            const volume = absent.path("data");
             fs.mkdirSync(volume, { recursive: true });
             execFileSync("busybox", ["mount", "-t", "tmpfs", "-o", `size=${MEGABYTES}m`, "volume", volume]);
-            /** Waits for the first free-space check after a start. The next one comes a minute later. */
-            const looked = () => cluster.waitFor("the free-space check", () => pod.file("state/last-prune-quarantine"));
             try {
-                fs.mkdirSync(pod.path("data/set-aside"));
-                await pod.create();
-                await looked();
-                await sleep(1000);
-                assert.ok(fs.existsSync(pod.path("data/set-aside")), pod.said);
-                fs.writeFileSync(pod.path("data/filler"), Buffer.alloc(FILLER << 20));
-                await pod.kill9();
-                await pod.start();
-                await cluster.waitFor("the copy to be gone", () => !fs.existsSync(pod.path("data/set-aside")));
-                assert.match(pod.said, /the volume is \d+% full: deleting the quarantined data/);
+                await cluster.createPods();
                 await cluster.allReady();
+                // With this, the data takes over a third of the volume, and the volume is 70 % full.
+                fs.writeFileSync(absent.path("data/default.etcd/filler"), Buffer.alloc(180 << 20));
+                await absent.vanish();
+                await cluster.ask("0 word");
+                await cluster.waitFor("the recovery", async () => (await cluster.readClusterState()).recovered);
+                await absent.create();
+                await cluster.saysUnready(absent, /HELD: the volume .* has no space .* member replace 1/);
+                assert.ok(fs.existsSync(absent.path("data/set-aside/member/snap/db")));
+                assert.equal((await cluster.memberList(survivor)).length, 1);
+
+                execFileSync("busybox", ["mount", "-o", "remount,size=1g", volume]);
+                await cluster.settledAt(2);
+                assert.ok(fs.existsSync(absent.path("data/set-aside/member/snap/db")));
             } finally {
-                await pod.vanish();
+                await absent.vanish();
                 execFileSync("busybox", ["umount", volume]);
             }
         });

@@ -30,7 +30,7 @@ describe("the revisions after a restore", () => {
                 await cluster.ask(request);
                 if (isMarked) {
                     const fetched = await Backup.fetch(cluster, store, path.basename(source));
-                    await fetched.restore.prepareAndPlace(request, "high-revisions yes\n");
+                    await fetched.restore.prepareAndPlace(request, true);
                 } else {
                     fs.copyFileSync(source, pod.path(`data/${file}.part`));
                     fs.renameSync(pod.path(`data/${file}.part`), pod.path(`data/${file}`));
@@ -39,13 +39,10 @@ describe("the revisions after a restore", () => {
             };
             const backUp = async () => {
                 const { name } = await Backup.take(cluster, store);
-                const { file, verdict, restore } = await Backup.fetch(cluster, store, name);
+                const { file, verdict, source } = await Backup.fetch(cluster, store, name);
                 assert.ok(file, verdict);
                 fs.copyFileSync(file, path.join(cluster.folder, name));
-                return [
-                    path.join(cluster.folder, name),
-                    /high-revisions/.test(restore.pod.file("work/facts")),
-                ] as const;
+                return [path.join(cluster.folder, name), source!.hasHighRevisions] as const;
             };
             await cluster.createPods();
             await write();

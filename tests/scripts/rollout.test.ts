@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import * as http from "http";
 
+import { setRollbackAlarm } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";
 import { environment } from "../support/shell/environment";
 import type { FakePod } from "../support/shell/pod";
@@ -145,8 +146,7 @@ describe("the rollout", () => {
     it("resumes the client writes that an abandoned rollback has stopped", async () => {
         const put = () => cluster.etcdctl(cluster.pod(0), ["put", "key", "value"]);
         await pods.reset(NEW, NEW, NEW);
-        const { code, output } = await cluster.pod(0).exec(["/toolbox/sh", "/scripts/member/writes.sh", "stop"], 60);
-        assert.equal(code, 0, output);
+        await setRollbackAlarm(cluster.pod(0).clientUrl, cluster.password, "ACTIVATE");
         await assert.rejects(put(), /database space exceeded/);
         await begin();
         await cluster.waitFor("the rollout to be done", () => job.exit);

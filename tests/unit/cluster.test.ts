@@ -33,7 +33,7 @@ describe("EtcdCluster", () => {
             "kubernetes:core/v1:ConfigMap etcd-certificates",
             "kubernetes:core/v1:ConfigMap etcd-formation",
             "kubernetes:core/v1:ConfigMap etcd-recovery",
-            ...[scriptsFor("member"), scriptsFor("job")]
+            ...[scriptsFor("member"), scriptsFor("job"), bundle()]
                 .map((scripts) => `kubernetes:core/v1:ConfigMap etcd-scripts-${hashOf(scripts)}`)
                 .sort(),
             "kubernetes:core/v1:Secret etcd-jwt-key",
@@ -92,7 +92,6 @@ describe("EtcdCluster", () => {
                 "kubernetes:batch/v1:Job etcd-before-change",
                 "kubernetes:batch/v1:Job etcd-replay-template",
                 "kubernetes:core/v1:ConfigMap etcd-backup",
-                `kubernetes:core/v1:ConfigMap etcd-scripts-${hashOf(bundle())}`,
                 "kubernetes:core/v1:ServiceAccount etcd-backup",
                 "kubernetes:rbac.authorization.k8s.io/v1:Role etcd-backup",
                 "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd-backup",
@@ -386,7 +385,7 @@ describe("EtcdCluster's arguments", () => {
         const [cluster, registered] = await registerCluster({ replicas: 5 }, {}, true);
         assert.equal(await isKnown(cluster.rootPassword), false);
         assert.equal(await isKnown(cluster.initialClusterToken), false);
-        assert.equal(registered.length, 43);
+        assert.equal(registered.length, 44);
         assert.equal((await valueOf(cluster.endpoints)).length, 5);
     });
 });

@@ -1,8 +1,8 @@
 /** What a person needs to know to confirm a restore: whose data it is, how old, how much, what is lost, and who can log in. */
-import type { ListedPoint } from "../../../backup-restore/contract";
-import type { PreparedRestore } from "../../../components/etcd-cluster/for-cli";
+import type { ListedPoint, PreparedRestore } from "../../../backup-restore/contract";
 import { BARE_DATABASE } from "../../backups/snapshot-forms";
 import { clusterTime, type View } from "../../cluster/view";
+import { hasBackups } from "../../diagnosis/templates";
 import { formatAge, formatSize, printable, quoted } from "../../terminal/output";
 import type { Source } from "./source";
 
@@ -11,6 +11,9 @@ export function describeRestore(view: View, { given, snapshot }: Source, prepare
     const now = clusterTime(view) ?? Date.now() / 1000;
     const rows = {
         Origin: source && describeOrigin(source),
+        Store:
+            prepared.store === "source" &&
+            `that of recoverStore${hasBackups(view) ? ". For one of this stack's own backups, give its name from backup list" : ""}`,
         "As of":
             source &&
             `${formatTime(source.time)}, ${formatAge(now - source.time / 1000)} ago, revision ${source.revision}`,

@@ -1,5 +1,5 @@
 /** The plan of `restore`. The Job has checked the source; this checks the cluster. */
-import type { PreparedRestore } from "../../../components/etcd-cluster/for-cli";
+import type { PreparedRestore } from "../../../backup-restore/contract";
 import { IN_SAME_POD, refuseIfCannotReturn } from "../../cluster/obstacles";
 import { describeRequest, findPendingRequest, findRequest, findRestoreJob } from "../../cluster/recovery-request";
 import { isSafetyCopyUnsaved } from "../../cluster/safety-copies";

@@ -1,7 +1,8 @@
 /** Follows the restore Job until it has a plan, and sends it the file that it may need. Nothing has changed at that point. */
 import type { V1Pod } from "@kubernetes/client-node";
 
-import { poll, RESTORE_CONTAINER, type PreparedRestore } from "../../../components/etcd-cluster/for-cli";
+import { parseRestoreFailure, RESTORE_CONTAINER, type PreparedRestore } from "../../../backup-restore/contract";
+import { poll } from "../../../components/etcd-cluster/for-cli";
 import { sendFile } from "../../backups/snapshot-file";
 import { inRestoreJob, type Cluster } from "../../cluster/cluster";
 import { containerStatuses, findPodFailure, pollJob } from "../../cluster/pods";
@@ -13,8 +14,6 @@ import type { Source } from "./source";
 const POLL_MS = 700;
 /** How long the pod may take to start. Afterwards it has its own timeouts. */
 const START_MINUTES = 10;
-/** The causes that are faults on the way. Any other is a reason why this source cannot be restored here. */
-const FAULTS = ["store", "client", "patience", "stopped", "pod", "file"];
 
 export async function awaitPreparation(
     cluster: Cluster,
@@ -53,7 +52,7 @@ export async function awaitPreparation(
 
 const leadState = (pod?: V1Pod) => pod && containerStatuses(pod).find(({ name }) => name === RESTORE_CONTAINER)?.state;
 
-/** Unless they are killed, the other containers' failures reach the user through the leading one, whose message is "CAUSE: TEXT". */
+/** Unless they are killed, the couriers' failures reach the user through the leading container. */
 function throwIfFailed(pod?: V1Pod): void {
     const killed = pod && containerStatuses(pod).find(({ state }) => state?.terminated?.reason === "OOMKilled");
     if (killed) {
@@ -65,8 +64,6 @@ function throwIfFailed(pod?: V1Pod): void {
         return;
     }
     const message = findPodFailure(pod, RESTORE_CONTAINER) ?? "the pod ended without a message";
-    const [, cause, text = message] = /^([a-z-]+): (.*?)(?:\. Nothing was changed)?$/s.exec(message) ?? [];
-    throw cause === undefined || FAULTS.includes(cause)
-        ? new Error(`${text}. Nothing was changed.`)
-        : new Refusal(`${text}.`);
+    const { text, isFault } = parseRestoreFailure(message);
+    throw isFault ? new Error(`${text}. Nothing was changed.`) : new Refusal(`${text}.`);
 }

@@ -1,7 +1,7 @@
 /** `restore`: a Job prepares and tests the source, the user confirms its plan, and only then the request lets it replace the data. */
 import * as path from "path";
 
-import type { PreparedRestore } from "../../../components/etcd-cluster/for-cli";
+import type { PreparedRestore } from "../../../backup-restore/contract";
 import { findBackupResults } from "../../backups/results";
 import type { Cluster } from "../../cluster/cluster";
 import { disrupt } from "../../cluster/lock";

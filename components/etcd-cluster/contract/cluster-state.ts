@@ -42,9 +42,11 @@ interface RecoveryState {
     "recovery-hold"?: string;
     /** The user confirmed this restore of a serving cluster, and client writes are stopped. Members stop without a veto period. */
     rollback?: RecoveryRequest;
+    /** `CLUSTER_ID/GENERATION,...`: the data that rollbacks have replaced, newest first. Members may delete it, but the first only once its safety copy is saved. */
+    "rolled-back"?: string;
     /**
      * `NONCE file`, or `NONCE store KEY=VALUE ...`: the member of that request keeps the data that it replaces, until that is saved there.
-     * The values are what the members reported before they stopped; see scripts/backup/lib/safety.sh.
+     * The values are what the members reported before they stopped; see backup-restore/restore/safety.ts.
      */
     "safety-copy"?: string;
     /** `NONCE WHERE`: that data is now in `backup:NAME` or in a local `file`, or was `lost` with its volume. */
@@ -55,6 +57,8 @@ interface RecoveryState {
     revisions?: "high" | "low";
     /** The IDs that this cluster had before its recoveries from a member's data, newest first. Their backups and archives are its own. */
     "previous-cluster-ids"?: string;
+    /** `ID:UNIX_TIME ...`: the IDs that recoveries and restores have replaced, newest first, and when. Retention covers their backups. */
+    "replaced-clusters"?: string;
     /** `MEMBER_ID EPOCH`: the volume's latest epoch. A volume with a lower epoch was rolled back. */
     [key: `epoch-${number}`]: `${string} ${number}` | undefined;
     /** `NONCE REVISION`: the volume was rolled back, `acceptVolumes` accepts it, and its database has that revision. */
@@ -102,6 +106,8 @@ interface AccessState {
     logins?: string;
     /** The recovery generation in which they were applied, or empty. */
     "logins-recovered"?: string;
+    /** etcd's auth revision at that time, or empty if it is unknown. Recovered data with a lower one lacks a change to the users. */
+    "logins-revision"?: `${number}` | "";
     /** `CHECKSUM ...`: of etcd's auth revision, and then of each user's declaration. The rollout skips these users. */
     "users-applied"?: string;
     /** `pending` while access is being taken away, and then a unique value. */

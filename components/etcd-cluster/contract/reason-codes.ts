@@ -14,6 +14,7 @@ export const POD_CODES = [
     "crash-version",
     "held-generation",
     "held-other-namespace",
+    "held-quarantine",
     "held-rolled-back",
     "leaving",
     "queued",

@@ -1,5 +1,5 @@
 /** What Pulumi and the command request of the pods. Each has its own ConfigMap, which the pods only read. */
-import type { Safety } from "./restore-job";
+import type { Safety } from "../../../backup-restore/contract";
 
 /** `ORDINAL NONCE` recovers from that member's data. `ORDINAL NONCE FILE` restores a snapshot file on its volume. */
 export type RecoveryRequest = string;

@@ -7,7 +7,7 @@ import { loseAllVolumes } from "../../support/e2e/backups";
 import { cli, cliOk, diagnosed, repaired, shell } from "../../support/e2e/cli";
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
-import { Writer } from "../../support/shell/client";
+import { setRollbackAlarm, Writer } from "../../support/shell/client";
 import { waitFor } from "../../support/shell/wait";
 
 describe("etcd-cluster", () => {
@@ -124,22 +124,11 @@ describe("etcd-cluster", () => {
     });
 
     it("does not disarm the alarm of a rollback", async () => {
-        const writes = (action: string) =>
-            stack.kubectl(
-                "exec",
-                `${stack.name}-0`,
-                "-c",
-                "etcd",
-                "--",
-                "/toolbox/sh",
-                "/scripts/member/writes.sh",
-                action,
-            );
-        await writes("stop");
+        await setRollbackAlarm(view.endpoint, view.password, "ACTIVATE");
         await diagnosed(stack, "rollback");
         assert.equal((await cli(stack, "reclaim --yes")).status, 3);
-        await writes("are-stopped");
-        await writes("resume");
+        assert.match(await cliOk(stack, "etcdctl -- alarm list"), /memberID:1 alarm:NOSPACE/);
+        await setRollbackAlarm(view.endpoint, view.password, "DEACTIVATE");
     });
 
     it("restarts every member and replaces one, and loses no write", async () => {

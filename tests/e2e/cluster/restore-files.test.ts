@@ -87,14 +87,13 @@ describe("a stack without backups", function () {
         await assertNothingIsLeft();
     });
 
-    const facts = () =>
-        stack.kubectl("exec", `job/${stack.name}-restore-now`, "-c", "place", "--", "/toolbox/cat", "/work/facts");
+    const log = () => stack.kubectl("logs", `job/${stack.name}-restore-now`, "-c", "place");
     const state = (key: string) =>
         stack.kubectl("get", "configmap", `${stack.name}-formation`, "-o", `jsonpath={.data.${key}}`);
     const MOMENTS: Record<string, () => Promise<unknown>> = {
         "the Job starts": () => stack.kubectl("get", "job", `${stack.name}-restore-now`),
-        "the data is tested": async () => /^downloaded/m.test(await facts()),
-        "writes are stopped": async () => /^last-revision/m.test(await facts()),
+        "the data is tested": async () => /restoring the snapshot/.test(await log()),
+        "writes are stopped": async () => /stopping client writes/.test(await log()),
         "the member restores": () => state("recovery-begun"),
     };
     for (const [moment, hasCome] of Object.entries(MOMENTS)) {
@@ -107,19 +106,14 @@ describe("a stack without backups", function () {
         });
     }
 
-    /** Starts a restore, and kills the Job's pod without a chance to clean up. */
-    async function killingPodWhen(hasCome: () => Promise<unknown>, code: number): Promise<string> {
-        await put("state", "later");
+    /** Kills the Job's pod without a chance to clean up. */
+    async function killPod(): Promise<void> {
         const field = 'jsonpath={..containerStatuses[?(@.name=="place")].containerID}';
-        const kill = async () => {
-            await waitFor("the moment to kill", hasCome, { limit: 600 });
-            const id = await stack.kubectl("get", "pods", "-l", `job-name=${stack.name}-restore-now`, "-o", field);
-            killContainer(id.replace(/^.*\/\//, ""));
-        };
-        return (await Promise.all([run("etcd-cluster restore snapshot.db", code), kill()]))[0];
+        const id = await stack.kubectl("get", "pods", "-l", `job-name=${stack.name}-restore-now`, "-o", field);
+        killContainer(id.replace(/^.*\/\//, ""));
     }
 
-    it("keeps its data and takes writes again if the Job is killed while writes are stopped", async () => {
+    it("takes writes again by itself if the Job's pod is killed while writes are stopped, and no command is attached", async () => {
         // Writes stop only for a moment, so the Job's next step is refused until it is killed.
         const rules = [{ apiGroups: [""], apiVersions: ["v1"], resources: ["configmaps"], operations: ["UPDATE"] }];
         const isSame = "object.?data.?rollback == oldObject.?data.?rollback";
@@ -127,18 +121,32 @@ describe("a stack without backups", function () {
             [isSame, "held"],
         ]);
         const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });
+        const isStopped = async () => /NOSPACE/.test(await cliOk(stack, "etcdctl -- alarm list"));
+        await put("state", "later");
         await kubectlWith(list, "apply", "-f", "-");
-        const text = await killingPodWhen(MOMENTS["writes are stopped"]!, 1).finally(() =>
-            kubectlWith(list, "delete", "-f", "-"),
-        );
-        assert.match(text, /not restored/);
+        try {
+            await killedWhen(
+                stack,
+                `restore ${directory}/snapshot.db --yes`,
+                MOMENTS["writes are stopped"]!,
+                directory,
+            );
+            await waitFor("the alarm", isStopped);
+            await killPod();
+            await waitFor("the writes to resume", async () => !(await isStopped()), { limit: 180 });
+        } finally {
+            await kubectlWith(list, "delete", "-f", "-");
+        }
         assert.equal(await get("state"), "later");
-        await put("state", "writable");
+        // The new pod has lost the file, and ends once it misses the command.
+        const failed = ["get", "job", `${stack.name}-restore-now`, "-o", "jsonpath={.status.failed}"];
+        await waitFor("the Job to end", () => stack.kubectl(...failed), { limit: 180 });
     });
 
     it("still checks the logins if the Job is killed while the member restores", async () => {
         const earlier = await state("rollback");
-        await killingPodWhen(async () => (await state("rollback")) !== earlier, 0);
+        const claimed = waitFor("the claim", async () => (await state("rollback")) !== earlier, { limit: 600 });
+        await Promise.all([run("etcd-cluster restore snapshot.db"), claimed.then(killPod)]);
         assert.deepEqual([await get("state"), await state("logins-recovered")], ["saved", await state("recovered")]);
         await assertNothingIsLeft();
     });

@@ -84,10 +84,10 @@ describe("the safety copy of a rollback", function () {
 
     it("becomes a backup although the Job is killed while it takes that", async () => {
         const pod = ["get", "pods", "-l", `job-name=${stack.name}-restore-now`, "-o"];
-        const facts = ["exec", `job/${stack.name}-restore-now`, "-c", "place", "--", "/toolbox/cat", "/work/facts"];
+        const log = ["logs", `job/${stack.name}-restore-now`, "-c", "place"];
         const kill = async () => {
             const id = await stack.kubectl(...pod, 'jsonpath={..containerStatuses[?(@.name=="place")].containerID}');
-            await waitFor("the backup", async () => /^safety-step backup/m.test(await stack.kubectl(...facts)), {
+            await waitFor("the backup", async () => /reading the previous data/.test(await stack.kubectl(...log)), {
                 limit: 300,
             });
             killContainer(id.replace(/^.*\/\//, ""));

@@ -4,7 +4,7 @@ import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
-import { readFact, recordFact } from "../../../backup-restore/facts";
+import { computeRevisionBump } from "../../../backup-restore/restore/revision";
 import { checkSnapshot } from "../../../cli/backups/snapshot-file";
 import { isRollbackAlarm, parseMembership } from "../../../cli/cluster/membership";
 import { keepCommand } from "../../../components/etcd-cluster/settings/formats/kept-volumes";
@@ -80,18 +80,18 @@ describe("the scripts and the TypeScript agree on", () => {
         }
     });
 
-    it("the facts that the containers of a restore exchange", () => {
-        const shell = new Shell(["backup/lib/facts"]);
-        process.env.WORK_DIR = shell.folder;
-        try {
-            shell.with({ WORK_DIR: shell.folder }).run("facts_set life old; facts_set doing 'two words'");
-            recordFact("life", "new");
-            recordFact("life-time", "other");
-            for (const [key, value] of Object.entries({ life: "new", doing: "two words", missing: "" })) {
-                assert.deepEqual([shell.run(`facts_get ${key}`).out.join(), readFact(key)], [value, value]);
+    it("the first revision after a restore", () => {
+        for (const seconds of [1_800_000_000, 1_700_000_000]) {
+            for (const [revision, high] of [
+                [7, "no"],
+                [7, "yes"],
+                [1e14, "no"],
+                [2e15, "no"],
+            ] as const) {
+                const code = `date() { echo ${seconds}; }; snapshot_revision_bump ${revision} ${high}`;
+                const expected = computeRevisionBump(revision, high === "yes", seconds * 1000);
+                assert.deepEqual(new Shell(["lib/snapshot"]).run(code).out, [String(expected)]);
             }
-        } finally {
-            delete process.env.WORK_DIR;
         }
     });
 

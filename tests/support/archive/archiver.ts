@@ -9,6 +9,8 @@ import * as path from "path";
 import { buildSync } from "esbuild";
 
 import type { ArchiveStatus } from "../../../backup-restore/contract";
+import type { Situation } from "../../../backup-restore/restore/situation";
+import type { Source } from "../../../backup-restore/restore/source";
 import { POD_CONSTANTS } from "../../../components/etcd-cluster/contract/shared-constants";
 import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
 import { collect, type Outcome } from "../../../tools/support/run";
@@ -18,6 +20,7 @@ import { FORMATS, programOf } from "../e2e/earlier-programs";
 import { Store } from "../shell/backup";
 import { waitFor } from "../shell/wait";
 import { Members, newAddress, type Options } from "./members";
+import { installSteps, runRestoreStep, type StepInput, type StepOutcome } from "./step-files";
 
 let ports = 23_000;
 
@@ -113,6 +116,12 @@ export class Pod {
         });
     }
 
+    /** Runs one step of a restore. */
+    step<T>(input: StepInput): Promise<StepOutcome<T>> {
+        const env = { ...this.env, PROGRAM_DIR: installSteps(this.work) };
+        return runRestoreStep(this.work, input, async () => (this.log += (await this.run(["step"], "", env)).stderr));
+    }
+
     async query(args: string[], input?: string) {
         const { status, stdout, stderr } = await this.run(args, input);
         assert.equal(status, 0, stderr);
@@ -168,7 +177,8 @@ export interface Replayed {
     snapshot?: string;
     /** The description of the point, or the failure. */
     text: string;
-    facts: Record<string, string>;
+    source?: Source;
+    log: string;
 }
 
 /** A cluster and a store. */
@@ -241,24 +251,18 @@ export class Site {
     /** The place of an object on the store's disk. */
     fileOf = (name: string) => this.store.file(this.members.name, name);
 
-    /** Runs a restore pod up to its snapshot file. `facts` are those that place.sh would record. */
-    async replay(selector: string | number, facts = "life none\n", env?: NodeJS.ProcessEnv): Promise<Replayed> {
-        const source = /^(backup|archive):/.test(String(selector)) ? String(selector) : `archive:${selector}`;
-        // Programs of earlier formats read BACKUP_SELECTOR.
-        const pod = new Pod(this, {
-            SOURCE: source,
-            BACKUP_SELECTOR: String(selector),
-            SECRETS_DIR: "/nowhere",
-            ...env,
-        });
-        this.pods.push(pod);
-        fs.writeFileSync(`${pod.work}/facts`, facts);
-        const [status] = await once(pod.start("restore").program, "exit");
+    /** Runs a restore pod up to its snapshot file. */
+    async replay(
+        selector: string | number,
+        situation?: Partial<Situation>,
+        env?: NodeJS.ProcessEnv,
+    ): Promise<Replayed> {
+        const argument = /^(backup|archive):/.test(String(selector)) ? String(selector) : `archive:${selector}`;
+        const pod = this.archiver({ SECRETS_DIR: "/nowhere", ...env }, "");
+        const { result: source, failure } = await pod.step<Source>({ step: "fetch", argument, situation });
         pod.kill();
-        const lines = fs.readFileSync(`${pod.work}/facts`, "utf8").matchAll(/^(\S+) (.*)/gm);
-        const recorded = Object.fromEntries(Array.from(lines, ([, key, value]) => [key!, value!]));
-        const text = recorded.failed ?? recorded.backup ?? pod.log;
-        return { text, facts: recorded, snapshot: status === 0 ? `${pod.work}/snapshot.db` : undefined };
+        const snapshot = source && `${pod.work}/snapshot.db`;
+        return { text: failure ?? source!.description, source, snapshot, log: pod.log };
     }
 
     /** Replays, starts a plain etcd from the result, and inspects that. */
@@ -275,8 +279,8 @@ export class Site {
     }
 
     /** Asserts a refusal, and returns the points that it offers. */
-    async assertRefused(selector: string | number, reason: RegExp, facts?: string): Promise<string[]> {
-        const { snapshot, text } = await this.replay(selector, facts);
+    async assertRefused(selector: string | number, reason: RegExp): Promise<string[]> {
+        const { snapshot, text } = await this.replay(selector);
         assert.equal(snapshot, undefined, text);
         assert.match(text, reason);
         return [

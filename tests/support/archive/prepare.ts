@@ -1,18 +1,21 @@
-// Runs backup/prepare.sh with real etcd, and plays the other containers of the restore pod and the member that gets the data.
+// Prepares a restore with real etcd, and plays the member that gets the data.
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "child_process";
 import { once } from "events";
 import * as fs from "fs";
 import * as path from "path";
 
+import type { PreparedData } from "../../../backup-restore/restore/prepare";
 import { POD_CONSTANTS } from "../../../components/etcd-cluster/contract/shared-constants";
 import { TESTED_VERSIONS } from "../../../components/etcd-cluster/settings/formats/versions";
-import { must } from "../../../tools/support/run";
+import { withSnapshot } from "../../../etcd-client/snapshot-file";
+import { collect, must } from "../../../tools/support/run";
 import { SCRIPTS } from "../../../tools/support/scripts";
 import { signalGroup } from "../../../tools/support/signal";
 import { base64, call, login, Refusal } from "../shell/client";
 import { waitFor } from "../shell/wait";
 import { type Members, newAddress } from "./members";
+import { installSteps, runRestoreStep, type StepInput } from "./step-files";
 
 export interface Request {
     snapshot: string;
@@ -58,28 +61,20 @@ export class Preparation {
     readonly secureUrl = "https://127.0.0.1:2378";
     private readonly address = newAddress();
     private readonly children: ChildProcess[] = [];
-    private log = "";
+    log = "";
+    data!: PreparedData;
 
     constructor(private readonly request: Request) {
         this.directory = fs.mkdtempSync(path.join(request.stack.directory, "prepare-"));
         this.url = `http://${this.address}:2379`;
     }
 
-    fact(key: string): string | undefined {
-        const facts = fs.readFileSync(path.join(this.directory, "work/facts"), "utf8").split("\n");
-        return facts
-            .filter((line) => line.startsWith(`${key} `))
-            .at(-1)
-            ?.slice(key.length + 1);
+    get users(): PreparedData["users"] {
+        return this.data.users;
     }
 
-    setFact(key: string, value: string): void {
-        this.write("work/facts", `${key} ${value}\n`);
-    }
-
-    get users(): { from?: string; coming: string[]; leftOut: string[] } {
-        const names = (key: string) => JSON.parse(this.fact(key)!) as string[];
-        return { from: this.fact("users-from"), coming: names("users-coming"), leftOut: names("users-left-out") };
+    get dataDirectory(): string {
+        return path.join(this.directory, "work/prepared/data");
     }
 
     /** The variables of a pod of the stack, whose Secrets have the root password and the list of clients. */
@@ -88,19 +83,19 @@ export class Preparation {
             ...{ PATH: this.request.stack.bin, SCRIPTS_DIR: SCRIPTS, LOCAL_ADDRESS: this.address },
             ...{ POD_NAME: "restore", POD_NAMESPACE: "test", SET_NAME: "set", SERVICE_NAME: "set" },
             ...{ CLUSTER_DOMAIN: "cluster.test", CLUSTER_STATE_NAME: "state", REQUEST_NAME: "request" },
-            ...{ INITIAL_CLUSTER_TOKEN: "token", QUOTA_BYTES: String(2 ** 28), DESIRED_VERSION: "3.99.0" },
+            ...{ INITIAL_CLUSTER_TOKEN: "token", QUOTA_BYTES: String(2 ** 28) },
             ...POD_CONSTANTS,
             TESTED_VERSIONS: Object.values(TESTED_VERSIONS).join(" "),
             ETCD_BCRYPT_COST: "4",
             WORK_DIR: path.join(this.directory, "work"),
             STATE_DIR: path.join(this.directory, "state"),
             SECRETS_DIR: path.join(this.directory, "secrets"),
-            TERMINATION_LOG: path.join(this.directory, "verdict"),
+            PROGRAM_DIR: installSteps(this.directory),
             ...this.request.env,
         };
     }
 
-    /** Runs the script until the data is prepared. Returns its failure, if any. */
+    /** Returns the failure, if any. */
     async prepare(): Promise<string | undefined> {
         const { snapshot, stack, isServing, clients } = this.request;
         this.write("secrets/root-password/password", stack.password);
@@ -108,12 +103,10 @@ export class Preparation {
             this.write("secrets/clients/list", `${clients.join("\n")}\n`);
         }
         this.write("work/snapshot.db", fs.readFileSync(snapshot));
-        this.write("work/facts", "request 0 nonce backup-nonce.db\ndownloaded yes\nfetched yes\n");
-        if (isServing) {
-            this.setFact("serving", stack.url());
-        }
-        this.spawn("sh", [path.join(SCRIPTS, "backup/prepare.sh")], this.environment);
-        return this.outcome("prepared");
+        const situation = { servingUrl: isServing ? stack.url() : undefined };
+        const { result, failure } = await this.run<PreparedData>({ step: "prepare", situation });
+        this.data = result!;
+        return failure;
     }
 
     /** Starts the prepared data as a member does, with simple tokens. With TLS_DIR, `secureUrl` requires a client certificate. */
@@ -125,23 +118,19 @@ export class Preparation {
             urls.push(`--cert-file=${tls}/tls.crt`, `--key-file=${tls}/tls.key`);
             urls.push("--client-cert-auth", `--trusted-ca-file=${tls}/ca.crt`);
         }
-        const flags = [`--data-dir=${this.directory}/work/proof`, `--listen-peer-urls=http://${this.address}:2380`];
+        const flags = [`--data-dir=${this.dataDirectory}`, `--listen-peer-urls=http://${this.address}:2380`];
         this.spawn("etcd", ["--name=set-0", "--log-level=error", ...urls, ...flags], {});
         await waitFor("the restored etcd", async () => (await fetch(`${this.url}/health`)).ok, { limit: 60 });
     }
 
-    /** Lets the script check the logins at `url`. Returns its failure, if any. */
-    check(url = this.url): Promise<string | undefined> {
-        this.setFact("restored", url);
-        return this.outcome("checked");
+    /** Checks the logins at `url`. Returns the failure, if any. */
+    async check(url = this.url): Promise<string | undefined> {
+        return (await this.run({ step: "checkLogins", argument: url })).failure;
     }
 
     /** The number of leases in the prepared data. A running etcd would let them expire. */
-    async countLeases(): Promise<number> {
-        const code = `
-            for each in lib/env lib/text lib/clock backup/lib/bolt; do . "$SCRIPTS_DIR/$each.sh"; done
-            bolt_values "$WORK_DIR/proof/member/snap/db" lease | wc -l`;
-        return Number(await must([`${this.request.stack.bin}/sh`, "-c", code], { env: this.environment }));
+    countLeases(): Promise<number> {
+        return withSnapshot(`${this.dataDirectory}/member/snap/db`, ({ leases }) => leases.size);
     }
 
     /** All three steps, which must succeed. */
@@ -178,10 +167,11 @@ export class Preparation {
         }
     }
 
-    private async outcome(goal: string): Promise<string | undefined> {
-        const hasEnded = () => Boolean(this.fact(goal) ?? this.fact("failed")) || this.children[0]!.exitCode !== null;
-        await waitFor(`the fact ${goal}`, hasEnded, { limit: 240 });
-        return this.fact(goal) ? undefined : (this.fact("failed") ?? `the script exited: ${this.log}`);
+    private run<T>(input: StepInput) {
+        const command = [`${this.request.stack.bin}/sh`, path.join(SCRIPTS, "backup/archiver.sh"), "step"];
+        return runRestoreStep<T>(path.join(this.directory, "work"), input, async () => {
+            return (this.log += (await collect(command, { env: this.environment })).stderr);
+        });
     }
 
     private spawn(program: string, args: string[], env: Record<string, string>): void {

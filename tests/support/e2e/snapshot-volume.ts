@@ -13,7 +13,7 @@ export const WHOLE = Buffer.concat([CONTENT, createHash("sha256").update(CONTENT
 export const NEEDED = 502;
 
 /**
- * Creates a volume with old data and the file, if any. `free` is the free KB, and `aside` the KB of quarantined data.
+ * Creates a volume with old data and the file, if any. `free` is the free KB, and `aside` the KB of expendable quarantined data.
  */
 export function volume(file: Buffer | null = WHOLE, free = 1000, aside?: number): { shell: Shell; given: string } {
     const shell = new Shell(["member/start"], 1).has("data/default.etcd/db", "old");
@@ -21,7 +21,7 @@ export function volume(file: Buffer | null = WHOLE, free = 1000, aside?: number)
         place(shell, file);
     }
     if (aside !== undefined) {
-        shell.has("data/set-aside/db", "older");
+        shell.has("data/set-aside/db", "older").has("data/set-aside/expendable");
     }
     const du = aside === undefined ? "" : `du() { printf '${aside}\\tfolder\\n'; }`;
     const df = `df() { printf 'head\\n/dev/x 1 1 ${free} 1%% /\\n'; }`;

@@ -10,13 +10,14 @@ import * as path from "path";
 import { promisify } from "util";
 
 import { BACKUP_STEPS, type ListedBackup } from "../../../backup-restore/contract";
+import type { Source } from "../../../backup-restore/restore/source";
 import type { SavedSnapshot } from "../../../backup-restore/steps/records";
 import type { EtcdBackupS3 } from "../../../components";
 import { bundle } from "../../../components/etcd-cluster/resources/backup/archiver-bundle";
 import { storeEnvironment } from "../../../components/etcd-cluster/resources/backup/store";
 import { KEEP } from "../../../components/etcd-cluster/settings/formats/backup";
 import type { Plain } from "../../../components/etcd-cluster/util/unresolved";
-import { ETCD } from "../../../tools/toolchain/pins";
+import { runRestoreStep, type StepInput } from "../archive/step-files";
 import type { Cluster } from "./cluster";
 import { environment, imageWithProgram } from "./environment";
 import { TestCa } from "./tls";
@@ -24,8 +25,8 @@ import type { FakePod } from "./pod";
 import { waitFor } from "./wait";
 
 export const STEPS = BACKUP_STEPS.map(({ name }) => name);
-/** `prepare` is a step of a restore. `check` has a pod of its own. */
-export type Step = (typeof STEPS)[number] | "prepare" | "check";
+/** `check` has a pod of its own. */
+export type Step = (typeof STEPS)[number] | "check";
 
 /** The variables that the pod template sets for `backup.keep`. */
 export const keepVariables = (keep = KEEP): Record<string, string> =>
@@ -284,8 +285,8 @@ async function freePort(): Promise<number> {
 export interface Fetched {
     file: string | undefined;
     verdict: string;
-    fact: (key: string) => string;
-    /** The restore's pod, in which `prepare` can run next. */
+    source?: Source;
+    /** The restore's pod, in which the data can be prepared next. */
     restore: Backup;
 }
 
@@ -361,27 +362,23 @@ export class Backup {
         return this.pod.file("work/verdict");
     }
 
-    /**
-     * Runs the restore Job's source and courier to completion. `life` is the fact about the cluster that backup/place.sh
-     * would write. The result's `file` is undefined if the fetch failed.
-     */
+    /** Fetches a source as the restore Job does. The result's `file` is undefined if that failed. */
     static async fetch(
         cluster: Cluster,
         store: Access | undefined,
         wanted: string,
-        life = "none",
+        clusterId = "none",
         env: Record<string, string> = {},
     ): Promise<Fetched> {
-        const fetching = await Backup.make(cluster, store, {
-            SOURCE: `backup:${wanted}`,
-            PROGRAM_ARGS: "restore",
-            ...env,
-        });
-        fs.writeFileSync(fetching.pod.path("work/facts"), `life ${life}\n`);
-        const code = await fetching.runProgram();
-        const file = code === 0 ? fetching.pod.path("work/snapshot.db") : undefined;
-        const verdict = /^failed (.*)/m.exec(fetching.pod.file("work/facts"))?.[1] ?? fetching.pod.said;
-        return { file, verdict, fact: (key) => fetching.fact(key), restore: fetching };
+        const restore = await Backup.make(cluster, store, env);
+        const input = { step: "fetch", argument: `backup:${wanted}`, situation: { clusterId } } as const;
+        const { result: source, failure } = await restore.runRestoreStep<Source>(input);
+        return { file: source && restore.pod.path("work/snapshot.db"), verdict: failure ?? "", source, restore };
+    }
+
+    private runRestoreStep<T>(input: StepInput) {
+        const run = () => this.runProgram("restore-step.sh").then(() => this.pod.said);
+        return runRestoreStep<T>(this.pod.path("work"), input, run);
     }
 
     /** Runs the query behind `backup list`. */
@@ -391,23 +388,20 @@ export class Backup {
         return (listing.pod.log.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line) as ListedBackup);
     }
 
-    private async runProgram(): Promise<number | null> {
-        this.pod.spec.script = "program.sh";
+    private async runProgram(script = "program.sh"): Promise<number | null> {
+        this.pod.spec.script = script;
         await this.pod.create();
         await waitFor("the archiver's program", () => !this.pod.running, { limit: 150, report: () => this.pod.said });
         return this.pod.exit!.code;
     }
 
-    /** Runs prepare.sh on the fetched backup, and sends the result to the member as place.sh does. */
-    async prepareAndPlace(request: string, facts = ""): Promise<void> {
-        fs.appendFileSync(this.pod.path("work/facts"), `request ${request}\n${facts}`);
-        // After the fact `ended`, prepare.sh exits instead of waiting to check the restored cluster.
-        fs.appendFileSync(this.pod.path("work/facts"), "ended yes\n");
-        Object.assign(this.pod.spec.env, { QUOTA_BYTES: String(2 ** 31), DESIRED_VERSION: ETCD });
-        assert.equal(await this.run("prepare"), 0, this.verdict + this.pod.said);
-        assert.equal(this.fact("prepared"), "yes");
+    /** Prepares the fetched backup, and sends the result to the member as the restore Job does. */
+    async prepareAndPlace(request: string, hadHighRevisions = false): Promise<void> {
+        this.pod.spec.env.QUOTA_BYTES = String(2 ** 31);
+        const { failure } = await this.runRestoreStep({ step: "prepare", request, situation: { hadHighRevisions } });
+        assert.equal(failure, undefined);
         const archive = this.pod.path("work/member.tar");
-        await promisify(execFile)("tar", ["-cf", archive, "-C", this.pod.path("work/proof"), "."]);
+        await promisify(execFile)("tar", ["-cf", archive, "-C", this.pod.path("work/prepared/data"), "."]);
         const [ordinal, , name] = request.split(" ");
         for (const [args, input] of [[["unpack", "0"], archive], [["accept", name!]]] as const) {
             const command = ["/toolbox/sh", "/scripts/member/receive.sh", ...args, "copy"];
@@ -416,6 +410,7 @@ export class Backup {
         }
     }
 
+    /** A value that the scripts of an earlier format have recorded. */
     fact(key: string): string {
         const lines = this.pod.file("work/facts").split("\n");
         return lines

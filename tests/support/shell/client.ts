@@ -65,6 +65,15 @@ export async function login(url: string, password: string, limit?: number, name 
     return String(answer.token);
 }
 
+/** Stops or resumes client writes, as a rollback does. */
+export async function setRollbackAlarm(
+    url: string,
+    password: string,
+    action: "ACTIVATE" | "DEACTIVATE",
+): Promise<void> {
+    await call(url, "maintenance/alarm", { action, memberID: 1, alarm: "NOSPACE" }, await login(url, password));
+}
+
 export async function put(url: string, key: string, value: string, token?: string): Promise<void> {
     await call(url, "kv/put", { key: base64(key), value: base64(value) }, token);
 }

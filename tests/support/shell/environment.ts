@@ -7,6 +7,7 @@ import * as path from "path";
 import { BACKUP_STEPS } from "../../../backup-restore/contract";
 import { librariesOf } from "../../../tools/support/libraries";
 import { KUBECTL_NEEDS } from "../../../tools/toolchain/releases";
+import { installSteps } from "../archive/step-files";
 import { ApiServer } from "./api";
 import { DnsServer } from "./dns";
 import { shippedNames, SCRIPTS } from "../../../tools/support/scripts";
@@ -151,6 +152,9 @@ export function imageWithProgram(program: string): string {
         fs.writeFileSync(path.join(nodeImage, "scripts/archiver/main.js"), program);
         const run = "sh /scripts/backup/archiver.sh";
         fs.writeFileSync(path.join(nodeImage, "scripts/program.sh"), `${run} courier &\n${run} $PROGRAM_ARGS\n`);
+        installSteps(path.join(nodeImage, "scripts"));
+        const step = `PROGRAM_DIR=/scripts/steps ${run} step\n`;
+        fs.writeFileSync(path.join(nodeImage, "scripts/restore-step.sh"), `${run} courier &\n${step}`);
         fs.writeFileSync(path.join(nodeImage, "scripts/backup/check.sh"), `exec ${run} check\n`);
         for (const { name } of BACKUP_STEPS) {
             fs.writeFileSync(path.join(nodeImage, `scripts/backup/${name}.sh`), `exec ${run} backup ${name}\n`);

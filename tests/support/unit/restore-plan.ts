@@ -3,7 +3,7 @@ import type { View } from "../../../cli/cluster/view";
 import { planRestore } from "../../../cli/features/restore/plan";
 import type { Source } from "../../../cli/features/restore/source";
 import type { RecoveryOptions } from "../../../cli/recovery/plan";
-import type { PreparedRestore } from "../../../components/etcd-cluster/for-cli";
+import type { PreparedRestore } from "../../../backup-restore/contract";
 
 const REQUEST = "0 new backup-new.db";
 const JOB = { kind: "Job", metadata: { name: "db-restore-now", annotations: { "etcd-cluster/request": REQUEST } } };

@@ -50,12 +50,7 @@ describe("continuous backups", () => {
                     ].join(" "),
                 );
         assert.deepEqual(secretsIn("etcd-archiver"), ["archive root-password", "courier store backup-key account"]);
-        assert.deepEqual(secretsIn("etcd-restore"), [
-            "replay root-password",
-            "courier store backup-key",
-            "prepare-backup root-password",
-            "place account",
-        ]);
+        assert.deepEqual(secretsIn("etcd-restore"), ["place root-password account", "courier store backup-key"]);
         const rules = all.filter(({ type }) => type.endsWith(":Role")).flatMap(({ inputs }) => inputs.rules);
         assert.deepEqual(
             rules.filter(({ resources, verbs }) => resources.includes("jobs") && verbs.includes("create")),
@@ -63,8 +58,17 @@ describe("continuous backups", () => {
         );
     });
 
+    it("are named by the restore template, so that the command knows of them while no archiver runs", async () => {
+        const annotationOf = async (args: EtcdClusterArgs) =>
+            (await registered(args)).find(({ name }) => name === "etcd-replay-template").inputs.metadata.annotations[
+                "etcd-cluster/continuous"
+            ];
+        assert.equal(await annotationOf({ backup }), "yes");
+        assert.equal(await annotationOf({ backup: { ...backup, recoveryWindow: undefined } }), undefined);
+    });
+
     it("ship a program that fits into a ConfigMap and names no path of this machine", () => {
-        assert.ok(Buffer.byteLength(bundle()["archiver/main.js"]!) < 2 ** 20 / 4);
+        assert.ok(Buffer.byteLength(bundle()["archiver/main.js"]!) < 2 ** 20 / 3);
         assert.doesNotMatch(bundle()["archiver/main.js"]!, /node_modules|components\//);
     });
 

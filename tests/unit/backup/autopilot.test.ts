@@ -37,6 +37,6 @@ describe("the largest request for ephemeral storage on GKE Autopilot", () => {
 
     it("reaches the limit at the quotas that the manual names", async () => {
         assert.equal(await largestRequest({ backup: CONTINUOUS, quotaBackendBytes: "2560Mi" }), 10 * GI);
-        assert.equal(await largestRequest({ backup: SCHEDULED, quotaBackendBytes: "3456Mi" }), 10 * GI);
+        assert.equal(await largestRequest({ backup: SCHEDULED, quotaBackendBytes: "4480Mi" }), 10 * GI);
     });
 });

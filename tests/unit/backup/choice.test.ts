@@ -1,20 +1,17 @@
 // Which backup or point of the archive a source selects, and what a refusal offers instead.
 import assert from "node:assert/strict";
 import { randomUUID } from "crypto";
-import * as fs from "fs";
 
 import { formatPointName } from "../../../backup-restore/catalogue/names";
 import { choose, listNewestPoints } from "../../../backup-restore/choice/choose";
 import { offeringPreceding } from "../../../backup-restore/choice/damage";
 import { describePoint } from "../../../backup-restore/choice/origin";
 import { printPoint } from "../../../backup-restore/commands/queries";
-import { chooseAndRecord } from "../../../backup-restore/commands/restore";
 import { BrokenSegment, Damage } from "../../../backup-restore/contents/segments";
-import { readFact } from "../../../backup-restore/facts";
+import { chooseSource } from "../../../backup-restore/restore/source";
 import { NotRestorable } from "../../../backup-restore/replay/target";
 import { call, inStore } from "../../../backup-restore/store/client";
 import { Failure } from "../../../backup-restore/support";
-import { workPath } from "../../../backup-restore/support";
 import { GeneratedHistory } from "../../support/archive/generated";
 import { useMemoryStore } from "../../support/archive/memory-store";
 
@@ -61,12 +58,13 @@ describe("the choice of a source", () => {
         return Promise.all(sources.map((each) => revisionOf(each, ids)));
     }
 
-    /** A fact that a restore pod records for the source, where place.sh has found the cluster ID `life`. */
-    async function factFor(key: string, source: string, life = "none"): Promise<string> {
-        fs.writeFileSync(workPath("facts"), `life ${life}\n`);
-        process.env.SOURCE = source;
-        await chooseAndRecord();
-        return readFact(key);
+    /** What a restore pod chooses. `ids` are the cluster's ID and its previous ones. */
+    async function inPod(source: string, ids = "none", servingUrl?: string) {
+        const [clusterId, ...previousIds] = ids.split(" ") as [string, ...string[]];
+        process.env.POD_NAME = "restore";
+        const situation = { clusterId, previousIds, servingUrl, hadHighRevisions: false };
+        const { choice, newer, hasHighRevisions } = await chooseSource(source, situation);
+        return { name: choice.listed.name, newer: newer ? `${newer.name} ${newer.clusterId}` : "", hasHighRevisions };
     }
 
     const remove = (pattern: RegExp) =>
@@ -180,19 +178,19 @@ describe("the choice of a source", () => {
             const name = backup("a1", 4.5, 102);
             const both = new RegExp(`cluster serves.* backup:${name} .* archive:\\S+ \\(${iso(5)}, revision 104\\)`);
             for (const source of ["backup:latest", "archive:latest"]) {
-                await assert.rejects(factFor("name", source, "a1\nserving url"), both);
-                await assert.rejects(factFor("name", source, "b2\nprevious-cluster-ids a1\nserving url"), both);
+                await assert.rejects(inPod(source, "a1", "url"), both);
+                await assert.rejects(inPod(source, "b2 a1", "url"), both);
                 await assert.rejects(printPoint(source, "a1"), both);
-                assert.match(await factFor("name", source, "a1"), /-104-/);
+                assert.match((await inPod(source, "a1")).name, /-104-/);
             }
-            assert.equal(await factFor("name", `backup:${name}`, "a1\nserving url"), name);
+            assert.equal((await inPod(`backup:${name}`, "a1", "url")).name, name);
         });
 
         it("takes latest on a serving cluster if nothing was written since a backup", async () => {
             await archive("a1", 100, [3, 4]);
-            await assert.rejects(factFor("name", "backup:latest", "a1\nserving url"), /backup:\S+-100-/);
+            await assert.rejects(inPod("backup:latest", "a1", "url"), /backup:\S+-100-/);
             backup("a1", 4, 102);
-            assert.match(await factFor("name", "backup:latest", "a1\nserving url"), /-102-/);
+            assert.match((await inPod("backup:latest", "a1", "url")).name, /-102-/);
         });
 
         it("takes a backup that is newer than its end, unless that has a lower revision", async () => {
@@ -206,7 +204,7 @@ describe("the choice of a source", () => {
         it("takes a backup of a cluster without a write, whose name has the revision 0", async () => {
             await archive("a1", 1, [3]);
             const name = backup("a1", 4, 0);
-            assert.equal(await factFor("name", "backup:latest", "a1\nserving url"), name);
+            assert.equal((await inPod("backup:latest", "a1", "url")).name, name);
         });
 
         it("ignores a higher revision from before a volume rollback", async () => {
@@ -346,11 +344,11 @@ describe("the choice of a source", () => {
         it("reports a newer point of another ID", async () => {
             const old = backup("a1", 1, 100);
             backup("a1", 2, 200);
-            assert.equal(await factFor("newer", `backup:${old}`), "");
+            assert.equal((await inPod(`backup:${old}`)).newer, "");
             await archive("b2", 1e9, [3, 4]);
-            assert.match(await factFor("newer", `backup:${old}`), /^20261127T040000Z-1000000002-\S+ b2$/);
-            assert.equal(await factFor("newer", "backup:latest"), "");
-            assert.equal(await factFor("newer", `backup:${old}`, "b2"), "");
+            assert.match((await inPod(`backup:${old}`)).newer, /^20261127T040000Z-1000000002-\S+ b2$/);
+            assert.equal((await inPod("backup:latest")).newer, "");
+            assert.equal((await inPod(`backup:${old}`, "b2")).newer, "");
         });
     });
 
@@ -387,12 +385,12 @@ describe("the choice of a source", () => {
             }
             assert.deepEqual(await where(`backup:${safety}`), ["own", "set", safety, true]);
             for (const life of ["none", "a1"]) {
-                assert.equal(await factFor("newer", "backup:latest", life), `${safety} a1`);
+                assert.equal((await inPod("backup:latest", life)).newer, `${safety} a1`);
             }
             backup("a1", 10, 1e14);
-            assert.equal(await factFor("high-revisions", "backup:latest"), "yes");
+            assert.ok((await inPod("backup:latest")).hasHighRevisions);
             process.env.STORES = "source";
-            assert.equal(await factFor("newer", "backup:latest"), "");
+            assert.equal((await inPod("backup:latest")).newer, "");
         });
 
         it("takes the end of another cluster's archive for latest, also on a serving cluster", async () => {
@@ -402,8 +400,8 @@ describe("the choice of a source", () => {
             });
             history.base(at(3), "x", THEIRS);
             await history.segment(at(4));
-            assert.match(await factFor("name", "backup:latest", "a1\nserving url"), /-102-/);
-            await assert.rejects(factFor("name", "backup:latest", "b2\nserving url"), /cluster serves/);
+            assert.match((await inPod("backup:latest", "a1", "url")).name, /-102-/);
+            await assert.rejects(inPod("backup:latest", "b2", "url"), /cluster serves/);
         });
 
         it("never writes there", async () => {
@@ -420,7 +418,7 @@ describe("the choice of a source", () => {
 
     it("shows whether clients may have seen revision 10^14, from any ID of the name", async () => {
         const name = backup("a1", 1, 27);
-        const isHigh = async () => (await factFor("high-revisions", `backup:${name}`, "a1")) === "yes";
+        const isHigh = async () => (await inPod(`backup:${name}`, "a1")).hasHighRevisions;
         backup("a1", 2, 1e14 - 1);
         backup("other/b2", 3, 1e14, OURS, store.neighbors);
         store.files.delete(`a1/${backup("a1", 4, 1e14)}.json`);

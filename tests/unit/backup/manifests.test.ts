@@ -35,27 +35,23 @@ describe("the restore Job", () => {
     const job = restoreJob(options, "token", "2 nonce file") as any;
     const { spec } = job.spec.template;
 
-    it("gives the store's credentials, the root password and the API token to different containers", () => {
+    it("keeps the store's credentials apart from the root password and the API token", () => {
         assert.equal(spec.automountServiceAccountToken, false);
         const mounting = (volume: string) =>
             [...spec.initContainers, ...spec.containers]
                 .filter((each) => mountsOf(each).includes(volume))
                 .map(({ name }) => name);
-        assert.deepEqual(["store", "root-password", "account"].map(mounting), [
-            ["courier"],
-            ["replay", "prepare-backup"],
-            ["place"],
-        ]);
+        assert.deepEqual(["store", "root-password", "account"].map(mounting), [["courier"], ["place"], ["place"]]);
     });
 
     const podFor = (more: EtcdClusterArgs) => (restoreJob(optionsOf(more), "token", "0 n f") as any).spec.template.spec;
 
-    it("needs only the members' images for a file, and no store", () => {
+    it("needs no store and no rclone for a file", () => {
         for (const more of [{}, TO_VOLUME]) {
             const { initContainers, containers, volumes } = podFor({ ...more, recoverSnapshot: "snapshot.db" });
             const { images, toolboxImage } = optionsOf({});
             const used = new Set([...initContainers, ...containers].map(({ image }) => image));
-            assert.deepEqual(used, new Set([toolboxImage, images.kubectl, images.etcd]));
+            assert.deepEqual(used, new Set([toolboxImage, images.kubectl, images.etcd, images.node]));
             assert.ok(!volumes.some(({ persistentVolumeClaim }: any) => persistentVolumeClaim));
         }
     });
@@ -317,11 +313,11 @@ describe("the backup before a change", () => {
         assert.equal(serviceAccountName, "infra-etcd-cluster-backup");
         const named = (all: any[]) =>
             all.filter(({ resources }) => resources[0] !== "events").map(({ resourceNames }) => resourceNames.length);
-        assert.deepEqual(named(rules), [1, 1, 2]);
+        assert.deepEqual(named(rules), [1, 1, 1, 2]);
         const verbs = (kind: string) => rules.find(({ resources }: any) => resources[0] === kind)?.verbs;
         assert.deepEqual(verbs("jobs"), ["get", "patch"]);
         assert.deepEqual(verbs("statefulsets"), ["get"]);
         const off = optionsOf({ backup: { ...TO_S3.backup!, beforeChange: "off" } });
-        assert.deepEqual(named((backupAccess(off).role as any).rules), [1, 1, 1]);
+        assert.deepEqual(named((backupAccess(off).role as any).rules), [1, 1, 1, 1]);
     });
 });

@@ -166,12 +166,12 @@ describe("the volumes of backup pods", () => {
         assert.deepEqual(secrets, {
             backup,
             "before-change": backup,
-            "restore-template": { "prepare-backup": etcd },
-            "replay-template": { replay: etcd, courier: store, "prepare-backup": etcd },
+            "restore-template": { place: etcd },
+            "replay-template": { place: etcd, courier: store },
             "backup-check": { "check-store": store },
             "backup-list": { courier: store },
             "backup-survey": { courier: store },
-            restore: { replay: etcd, courier: store, "prepare-backup": etcd },
+            restore: { place: etcd, courier: store },
             "backup-gate": {},
             "backup-metrics": {},
         });
@@ -243,13 +243,9 @@ describe("the ephemeral storage of backup pods", () => {
         return lines.filter((line) => !line.endsWith("undefined")).sort();
     }
     const each = (size: string) =>
-        [
-            "backup save",
-            "before-change save",
-            "replay-template prepare-backup",
-            "restore prepare-backup",
-            "restore-template prepare-backup",
-        ].map((at) => `${at} ${size}`);
+        ["backup save", "before-change save", "replay-template place", "restore place", "restore-template place"].map(
+            (at) => `${at} ${size}`,
+        );
 
     it("is requested once per pod that holds a snapshot: twice the quota plus 256Mi", async () => {
         assert.deepEqual(await sizes({}), each("768Mi"));
@@ -264,7 +260,7 @@ describe("the ephemeral storage of backup pods", () => {
     it("is never limited to less than the request", async () => {
         const limits = async (limit: string) => {
             const all = await sizes({}, { helperResources: { limits: { "ephemeral-storage": limit } } }, "limits");
-            return all.filter((line) => / (save|prepare-backup) /.test(line));
+            return all.filter((line) => / (save|place) /.test(line));
         };
         assert.deepEqual(await sizes({}, {}, "limits"), []);
         assert.deepEqual(await limits("100Mi"), each("768Mi"));
@@ -273,12 +269,11 @@ describe("the ephemeral storage of backup pods", () => {
 });
 
 describe("a confirmed rollback", () => {
-    it("passes the confirmation to place.sh, and lets the pod take the safety backup", async () => {
-        const [replay, , prepare, place] = (await stack(KEYS)).pods.restore.spec.containers.map(variablesOf);
-        assert.deepEqual([replay.SOURCE, prepare.DESIRED_VERSION], ["backup:latest", "3.6.16"]);
+    it("passes the confirmation to the restore, and lets the pod take the safety backup", async () => {
+        const [place] = (await stack(KEYS)).pods.restore.spec.containers.map(variablesOf);
         assert.deepEqual(
-            [place.CONFIRMATION, place.SAFETY_STORE, place.SAFETY_RESULTS, replay.SAFETY_STORE, replay.STACK],
-            [ROLLBACK.confirmRollback, "yes", "db-backup", "yes", "etcd/test"],
+            [place.CONFIRMATION, place.SAFETY_STORE, place.SAFETY_RESULTS, place.SOURCE, place.STACK],
+            [ROLLBACK.confirmRollback, "yes", "db-backup", "backup:latest", "etcd/test"],
         );
     });
 

@@ -9,7 +9,7 @@ async function bcryptCost(args: EtcdClusterArgs): Promise<string | undefined> {
     const [, registered] = await registerCluster({ recoverSnapshot: "snapshot.db", ...args });
     const job = registered.find(({ name, type }) => name === "etcd-restore" && type.endsWith(":Job"))!;
     const { containers } = (job.inputs.spec as unknown as V1JobSpec).template.spec!;
-    const { env } = containers.find(({ name }) => name === "prepare-backup")!;
+    const { env } = containers.find(({ name }) => name === "place")!;
     return env!.find(({ name }) => name === "ETCD_BCRYPT_COST")?.value;
 }
 

@@ -89,8 +89,8 @@ describe("after a rollback", () => {
 
 describe("an archiver that does not run", () => {
     async function findingWith(deployment: () => Promise<object>) {
-        const spec = { template: { spec: { containers: [{ env: [{ name: "KEEP_BASES" }] }] } } };
-        const objects = [{ kind: "Job", metadata: { name: cluster.names.replayTemplate }, spec }];
+        const metadata = { name: cluster.names.replayTemplate, annotations: { "etcd-cluster/continuous": "yes" } };
+        const objects = [{ kind: "Job", metadata }];
         const reading = view([member(0)], {
             objects,
             cluster: Object.assign(Object.create(cluster), { get: deployment }),

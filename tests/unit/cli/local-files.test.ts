@@ -41,7 +41,7 @@ describe("etcd-cluster", function () {
             case $* in
                 *'config view'*) echo '{}' ;;
                 *xxd* | *archiver.sh*) ${download} ;;
-                *report.sh*) printf '%s\\n' 'version 1' 'time 1' 'hasQuorum yes' ;;
+                *report.sh*) printf '%s\\n' 'version 2' 'time 1' 'hasQuorum yes' ;;
                 *membership.sh*) ;;
                 *LOCAL_CLIENT_URL*) printf '%s\\n' 2378 '' '' 512 copy ;;
                 *exec*) exit 1 ;;

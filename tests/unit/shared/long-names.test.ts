@@ -14,6 +14,7 @@ const FEATURES: Record<string, EtcdClusterArgs> = {
     backups: { backup: { schedule: "@daily", recoveryWindow: "7d", s3 } },
     "a backup volume": { backup: { schedule: "@daily", volume: "backups" } },
     recoverStore: { recoverStore: { s3 } },
+    imageRegistry: { imageRegistry: "mirror.example.org" },
     defragmentation: { defragmentation: "@daily" },
     replaceLostMemberAfter: { replaceLostMemberAfter: "30m" },
 };

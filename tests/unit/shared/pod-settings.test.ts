@@ -118,9 +118,7 @@ describe("the pod settings", () => {
             containersOf(spec).forEach(({ name, resources }) =>
                 assert.equal(
                     resources.limits.cpu,
-                    ["etcd", "save", "verify", "prepare-backup", "replay", "list-backups"].includes(name)
-                        ? "2"
-                        : "500m",
+                    ["etcd", "save", "verify", "place", "list-backups"].includes(name) ? "2" : "500m",
                     name,
                 ),
             );
@@ -186,11 +184,16 @@ describe("the pod settings", () => {
         const { all } = await templates({ imageRegistry: "mirror.example.org:5000/a", kubectlImage: "mine/kubectl:1" });
         const toolbox = "mirror.example.org:5000/a/docker.io/library/busybox:1.37.0-musl";
         const etcd = "mirror.example.org:5000/a/gcr.io/etcd-development/etcd:v3.6.16";
-        for (const { spec } of all) {
-            assert.deepEqual(
-                containersOf(spec).map(({ image }) => image),
-                [toolbox, "mine/kubectl:1", etcd, ...(spec.containers.length > 1 ? [toolbox] : [])],
-            );
+        const node = "mirror.example.org:5000/a/docker.io/library/node:26.15.1-alpine";
+        const images = all.flatMap(({ spec }) => containersOf(spec).map(({ image }) => image));
+        assert.deepEqual(new Set(images), new Set([toolbox, "mine/kubectl:1", etcd, node]));
+    });
+
+    it("run the mirror's Node.js image during the update, whether or not a store is checked", async () => {
+        for (const backup of [undefined, BACKUP, { ...BACKUP, check: "off" as const }]) {
+            const { jobs } = await templates({ imageRegistry: "mirror.example.org", backup });
+            const checks = jobs.flatMap(({ spec }) => containersOf(spec)).filter(({ name }) => name === "check-store");
+            assert.match(checks.map(({ image }) => image).join(), /^mirror\.example\.org[^,]*\/node:[^,]*$/);
         }
     });
 
@@ -350,9 +353,9 @@ describe("the pod settings", () => {
                 "toolbox,kubectl,own-volume",
                 "toolbox,kubectl,store-tools,courier",
                 "toolbox,kubectl,store-tools,list-backups,courier",
-                "toolbox,kubectl,prepare-backup,place",
+                "toolbox,kubectl,etcd-tools,place",
                 "toolbox,kubectl,etcd-tools,store-tools,save,copy,verify,publish",
-                "toolbox,kubectl,etcd-tools,store-tools,replay,courier,prepare-backup,place",
+                "toolbox,kubectl,etcd-tools,store-tools,place,courier",
                 "toolbox,kubectl,etcd-tools,store-tools,save,copy,verify,publish",
                 "toolbox,kubectl,gate",
                 "toolbox,kubectl,rollout,watch",

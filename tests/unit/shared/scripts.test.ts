@@ -61,12 +61,12 @@ function awaitedBy(registered: Registered[], resource: Registered): Set<string> 
 }
 
 describe("the scripts ConfigMaps", () => {
-    it("hold each script once, and the archiver's program only in a stack with a store", async () => {
+    it("hold each script once, and the program for backups and restores", async () => {
         const files = jobScripts().flatMap(Object.keys);
         assert.equal(new Set(files).size, files.length);
         for (const args of [{}, ALL_WORKLOADS]) {
             const names = (await register(args)).map(({ name }) => name).filter((name) => name.includes("-scripts-"));
-            const archives = [...jobScripts(), ...("backup" in args ? [bundle()] : [])];
+            const archives = [...jobScripts(), bundle()];
             assert.deepEqual(names.sort(), archives.map((scripts) => `etcd-scripts-${hashOf(scripts)}`).sort());
         }
     });

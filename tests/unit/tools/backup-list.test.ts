@@ -155,7 +155,7 @@ describe("the Job that reads the store", () => {
 
     it("is not created without a template", async () => {
         const { result, job } = await run({ "get job": [ok()] });
-        assert.match(result, /^error: Job db-backup-list does not exist\. Set backup .* run pulumi up/);
+        assert.match(result, /^error: Job db-backup-list does not exist\. Set backup, .* run pulumi up/);
         assert.equal(job, undefined);
     });
 

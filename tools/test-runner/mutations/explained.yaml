@@ -1,22 +1,4 @@
 # Mutants that no test can notice. id and line as `npm test -- mutations --list` prints them.
-- id: backup/place.sh:get_file:5:true
-  line: upload_receive "$SOURCE" || give_up file "$WHY"
-  why: give_up exits, so it has no status, and the line never fails
-- id: backup/place.sh:get_file:7:false
-  line: upload_receive "$SOURCE" || give_up file "$WHY"
-  why: give_up exits, so it has no status, and the line never fails
-- id: backup/prepare.sh:start_etcd:1:true
-  line: scratch_await root_disarm_alarms "$CLIENT_PORT" || step_fail restore "$SCRATCH_ERROR. Choose another source"
-  why: step_fail exits, so it has no status, and the line never fails
-- id: backup/prepare.sh:start_etcd:3:false
-  line: scratch_await root_disarm_alarms "$CLIENT_PORT" || step_fail restore "$SCRATCH_ERROR. Choose another source"
-  why: step_fail exits, so it has no status, and the line never fails
-- id: backup/prepare.sh:replace_root:4:true
-  line: 'gateway_send "$SCRATCH_DIR/requests" || step_fail login "cannot give root this stack''s password: $CTL_ERROR"'
-  why: step_fail exits, so it has no status, and the line never fails
-- id: backup/prepare.sh:replace_root:6:false
-  line: 'gateway_send "$SCRATCH_DIR/requests" || step_fail login "cannot give root this stack''s password: $CTL_ERROR"'
-  why: step_fail exits, so it has no status, and the line never fails
 - id: defrag/databases.sh:databases_next_candidate:1:false
   line: if [ ! -s "$SCRATCH_DIR/candidates" ]; then return 1; fi
   why: the `read` after it fails with 1 on an empty file as well, and nothing reads what it empties once there is no candidate
@@ -77,9 +59,6 @@
 - id: member/launch.sh:launch_etcd:11:true
   line: if [ ! -e "$DATA_ROOT/namespace" ]; then file_write "$DATA_ROOT/namespace" "$POD_NAMESPACE"; fi
   why: only saves a write; fence_await_namespace stops data from another namespace before this line
-- id: member/writes.sh:alarms:3:true
-  line: list=$(sh "$SCRIPTS_DIR/etcdctl.sh" alarm list) && printf '%s\n' "$list" | sed 's/ *$//'
-  why: printf and sed write into a command substitution, and do not fail
 - id: backup/archiver.sh:main:4:true
   line: if [ $$ != 1 ]; then exec "$@"; fi
   why: a test's shell is never PID 1; the continuous backup drill runs the other branch in a pod

@@ -9,7 +9,7 @@ import { jobScripts, scriptsVolume, type Scripts } from "../shared/scripts";
 
 let files: Scripts | undefined;
 
-/** esbuild is loaded only by stacks that use the archive. Without comments, the result holds no path of this machine. */
+/** Without comments, the result holds no path of this machine. */
 export function bundle(): Scripts {
     files ??= {
         "archiver/main.js": (createRequire(__filename)("esbuild") as typeof esbuild).buildSync({

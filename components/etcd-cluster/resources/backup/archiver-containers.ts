@@ -3,16 +3,23 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 import { ARCHIVER_SCRIPT } from "../../../../backup-restore/contract";
+import { withDefaultResources } from "../../settings/formats/resources";
+import { goMemoryLimit } from "../../settings/options/sizing";
+import { scriptContainer } from "../pods/job-pod";
 import { initContainers, scriptCommand } from "../pods/pod";
+import type { JobPodOptions } from "../pods/templates";
 import type { Variables } from "../pods/variables";
-import { etcdImageContainer, storeContainer, type RestoringOptions, type StoreOptions } from "./store-pod";
+import { rootLoginMounts, scriptMounts } from "../pods/volumes";
+import { storeEnvironment } from "./store";
+import { storeVolumes, volumeJobVariables, WORK, type EtcdPodOptions, type StoreOptions } from "./store-pod";
 
 type Container = k8s.types.input.core.v1.Container;
 
+const REQUESTS = { cpu: "50m", memory: "128Mi" };
 const CA_DIRECTORY = "/toolbox/certificates";
 
 /** An init container that copies files from its image into the toolbox, for the program in the Node.js image. */
-const copying = (options: StoreOptions, name: string, image: Container["image"], commands: string): Container => ({
+const copying = (options: JobPodOptions, name: string, image: Container["image"], commands: string): Container => ({
     ...initContainers(options)[0],
     name,
     image,
@@ -26,48 +33,52 @@ const copyTools = (tools: string): string =>
 /** Copies the CAs that rclone's own image trusts, from their paths in Alpine, Debian, Red Hat and SUSE. */
 const COPY_CAS = `mkdir -p ${CA_DIRECTORY}; cat /etc/ssl/certs/*.crt /etc/ssl/certs/*.pem /etc/pki/tls/certs/*.crt /etc/ssl/*.pem >${CA_DIRECTORY}/all.crt 2>/dev/null || true`;
 
-export const storeTools = (options: StoreOptions): Container =>
+export const storeTools = (options: JobPodOptions): Container =>
     copying(options, "store-tools", options.images.rclone, `${copyTools("rclone")}; ${COPY_CAS}`);
 
-export const programTools = (options: StoreOptions): Container[] => [
-    copying(options, "etcd-tools", options.images.etcd, copyTools("etcd etcdctl etcdutl")),
-    storeTools(options),
-];
+export const etcdTools = (options: JobPodOptions): Container =>
+    copying(options, "etcd-tools", options.images.etcd, copyTools("etcd etcdctl etcdutl"));
+
+export const programTools = (options: JobPodOptions): Container[] => [etcdTools(options), storeTools(options)];
+
+/** A container in the Node.js image that runs a command of the program. */
+export const commandContainer = (options: JobPodOptions, command: string[], container: Container): Container =>
+    scriptContainer(options, ARCHIVER_SCRIPT, {
+        image: options.images.node,
+        command: [...scriptCommand(ARCHIVER_SCRIPT), ...command],
+        ...container,
+    });
 
 /** A container with the store's credentials. */
-export const storeProgram = (options: StoreOptions, name: string, command: string[], env: Variables): Container =>
-    running(
-        options,
-        command,
-        storeContainer(options, ARCHIVER_SCRIPT, name, [
-            ...env,
-            { name: "SSL_CERT_DIR", value: `${CA_DIRECTORY}:/etc/ssl/certs` },
-        ]),
-    );
+export function storeProgram(options: StoreOptions, name: string, command: string[], env: Variables): Container {
+    const { backup } = options;
+    const cas = { name: "SSL_CERT_DIR", value: `${CA_DIRECTORY}:/etc/ssl/certs` };
+    return commandContainer(options, command, {
+        name,
+        env: [...env, cas, ...storeEnvironment(backup), ...volumeJobVariables(options)],
+        resources: withDefaultResources({ requests: REQUESTS, limits: { memory: "1Gi" } }, options.helperResources),
+        volumeMounts: [...scriptMounts, ...storeVolumes(backup).map(({ mount }) => mount)],
+    });
+}
 
 export const courier = (options: StoreOptions, env: Variables): Container =>
     storeProgram(options, "courier", ["courier"], env);
 
 /** A container with the root password. It runs temporary etcds, so it has as much memory as a member. */
-export const programContainer = (
-    options: RestoringOptions,
-    name: string,
-    command: string[],
-    env: Variables,
-): Container =>
-    running(
-        options,
-        command,
-        etcdImageContainer(options, ARCHIVER_SCRIPT, name, [
+export function programContainer(options: EtcdPodOptions, name: string, command: string[], env: Variables): Container {
+    // A LimitRange may cap the ratio of limit to request. With a member's default request, it admits this container if it admits a member.
+    const defaults = withDefaultResources(
+        { requests: { ...REQUESTS, memory: "256Mi" } },
+        { limits: options.resources.limits },
+    );
+    return commandContainer(options, command, {
+        name,
+        env: [
             ...env,
             { name: "STACK", value: `${pulumi.getProject()}/${pulumi.getStack()}` },
-        ]),
-    );
-
-function running(options: StoreOptions, command: string[], container: Container): Container {
-    return {
-        ...container,
-        image: options.images.node,
-        command: [...scriptCommand(ARCHIVER_SCRIPT), ...command],
-    };
+            { name: "GOMEMLIMIT", value: goMemoryLimit(options) },
+        ],
+        resources: withDefaultResources(defaults, { requests: options.helperResources?.requests }),
+        volumeMounts: [...rootLoginMounts(options), WORK],
+    });
 }

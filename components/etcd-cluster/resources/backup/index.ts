@@ -18,7 +18,7 @@ import { backupMetrics } from "./metrics";
 import { identityPolicy, metricsPolicy } from "./policies";
 import { backupAccess, restoreAccess } from "./rbac";
 import { restoreJob } from "./restore";
-import { backupListJob, backupVolumeJob, storeCheckJob } from "./store-jobs";
+import { backupListJob, backupVolumeJob, imageCheckJob, storeCheckJob } from "./store-jobs";
 import { mayOwnVolume } from "./store-pod";
 import { surveyJob } from "./survey";
 import { registerRestoreTemplates } from "./templates";
@@ -51,10 +51,7 @@ export function registerBackups(
     later: () => After<"rolledOut">,
 ): After<"backupPrepared" | "storeChecked" | "backedUp" | "restorable"> {
     const { name, options, parent } = context;
-    const backupPrepared: pulumi.Resource[] = [];
-    if (options.layout.backup ?? options.layout.recoverStore) {
-        backupPrepared.push(registerScripts(context, bundle()));
-    }
+    const backupPrepared = [registerScripts(context, bundle())];
     const identity = identityPolicy(options);
     if (identity) {
         backupPrepared.push(new k8s.networking.v1.NetworkPolicy(`${name}-backup-identity`, identity, { parent }));
@@ -62,7 +59,10 @@ export function registerBackups(
     if (!options.layout.backup) {
         const dependsOn = [...allOf({ ...after, backupPrepared }), ...clients.userList];
         const restorable = registerRestoreTemplates(context, token, clients.logins, dependsOn);
-        return { backupPrepared, storeChecked: [], backedUp: [], restorable };
+        if (options.layout.recoverStore) {
+            restorable.push(registerJob(context, "backup-list", backupListJob(options, token), dependsOn));
+        }
+        return { backupPrepared, storeChecked: registerImageCheck(context, later), backedUp: [], restorable };
     }
     backupPrepared.push(
         ...registerAccess(`${name}-backup`, backupAccess(options), parent),
@@ -115,7 +115,7 @@ function registerStoreUsers(
     const checkAfter = isMoving.then((moving) => [...prepared, ...(moving ? [] : allOf(later()))]);
     const storeChecked =
         check === "off"
-            ? []
+            ? registerImageCheck(context, later)
             : [
                   new k8s.batch.v1.Job(`${name}-backup-check`, storeCheckJob(options, token), {
                       parent,
@@ -130,6 +130,15 @@ function registerStoreUsers(
     ];
     const archiver = isContinuous ? [registerArchiver(context, token, dependsOn)] : [];
     return { storeChecked, restorable, moved: ifMoving([...restorable, ...archiver]) };
+}
+
+/** For a stack whose store is not checked. It follows the rollout, so that a missing image holds up no repair. */
+function registerImageCheck({ name, options, parent }: Context, later: () => After<"rolledOut">): pulumi.Resource[] {
+    if (!isSet(options, "imageRegistry")) {
+        return [];
+    }
+    const dependsOn = Promise.resolve().then(() => allOf(later()));
+    return [new k8s.batch.v1.Job(`${name}-backup-check`, imageCheckJob(options), { parent, dependsOn })];
 }
 
 /** The CronJob keeps its old settings until the new etcd image and the new store have both worked. */

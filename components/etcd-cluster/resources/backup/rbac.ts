@@ -23,10 +23,12 @@ const patching = (jobs: string[]): Rules => (jobs.length === 0 ? [] : [rule("job
  * may also patch the Jobs that they resume or suspend. A patch cannot change what a Job's pods run.
  */
 export function backupAccess(options: Options): Access {
-    const { statefulSet, backup, beforeChange, backupVolume, backupSurvey } = namesOf(options.name);
+    const { statefulSet, clusterState, backup, beforeChange, backupVolume, backupSurvey } = namesOf(options.name);
     const rules = [
         rule("statefulsets.apps", ["get"], [statefulSet]),
         rule("configmaps", ["get", "patch"], [backup]),
+        // It names the earlier cluster IDs whose backups expire.
+        rule("configmaps", ["get"], [clusterState]),
         EVENT_RULE,
         ...patching([
             backupSurvey,
@@ -51,7 +53,7 @@ export function backupAccess(options: Options): Access {
 /**
  * The restore Job reads the same objects as the rollout, so that it can report why the target member is not running.
  * For that one member it may also exec into the pod to copy the snapshot, resize the PVC, and delete an outdated pod.
- * It may end its own Job, and tell serving members to stop.
+ * It may count its pods in its own Job, and tell serving members to stop.
  * The Role exists only while a restore is requested.
  */
 export function restoreAccess(options: Options, recoverFrom: number): Access {

@@ -1,4 +1,4 @@
-/** The pods that use the backup store, and their containers. Only the containers that run rclone mount the credentials. */
+/** The pods that use the backup store. Only the containers that run rclone mount the credentials. */
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
@@ -6,12 +6,11 @@ import { namesOf } from "../../names";
 import { hasIdentity, type Backup } from "../../settings/formats/backup";
 import { withDefaultResources, type Resources } from "../../settings/formats/resources";
 import { resolved, type OptionKey, type Options, type OptionsIn } from "../../settings/options";
-import { goMemoryLimit } from "../../settings/options/sizing";
 import { canonicalSize, parseQuantity } from "../../settings/values/quantity";
-import { JOB_KEYS, jobPod, scriptContainer, volumesOf, type JobPod, type JobRole } from "../pods/job-pod";
+import { JOB_KEYS, jobPod, volumesOf, type JobPod, type JobRole } from "../pods/job-pod";
 import type { Variables } from "../pods/variables";
-import { rootLoginMounts, scriptMounts, SECRET_MODE } from "../pods/volumes";
-import { storeEnvironment, storeSecret, VOLUME_DIR, type Store } from "./store";
+import { SECRET_MODE } from "../pods/volumes";
+import { storeSecret, VOLUME_DIR, type Store } from "./store";
 
 type Container = k8s.types.input.core.v1.Container;
 type Mount = k8s.types.input.core.v1.VolumeMount;
@@ -23,7 +22,6 @@ const CREDENTIALS: Mount = { name: "store", mountPath: "/secrets/store", readOnl
 const KEYS: Mount = { name: "backup-key", mountPath: "/secrets/backup-key", readOnly: true };
 const VOLUME: Mount = { name: "backup", mountPath: VOLUME_DIR };
 
-const REQUESTS = { cpu: "50m", memory: "128Mi" };
 /** The work space beyond two copies of the database: a temporary etcd's WAL files, and the tools. */
 const EXTRA_WORK_MIB = 256;
 
@@ -90,32 +88,6 @@ export function storeVolumes(backup: Store, neededMebibytes = 0): { mount: Mount
     ];
 }
 
-export function storeContainer(options: StoreOptions, script: string, name: string, env: Variables): Container {
-    const { backup } = options;
-    return scriptContainer(options, script, {
-        name,
-        env: [...env, ...storeEnvironment(backup), ...volumeJobVariables(options)],
-        resources: withDefaultResources({ requests: REQUESTS, limits: { memory: "1Gi" } }, options.helperResources),
-        volumeMounts: [...scriptMounts, ...storeVolumes(backup).map(({ mount }) => mount)],
-    });
-}
-
-/** A container that runs `script` in the etcd image, with the root password and as much memory as a member. */
-export function etcdImageContainer(options: EtcdPodOptions, script: string, name: string, env: Variables): Container {
-    // A LimitRange may cap the ratio of limit to request. With a member's default request, it admits this container if it admits a member.
-    const defaults = withDefaultResources(
-        { requests: { ...REQUESTS, memory: "256Mi" } },
-        { limits: options.resources.limits },
-    );
-    return scriptContainer(options, script, {
-        name,
-        image: options.images.etcd,
-        env: [...env, { name: "GOMEMLIMIT", value: goMemoryLimit(options) }],
-        resources: withDefaultResources(defaults, { requests: options.helperResources?.requests }),
-        volumeMounts: [...rootLoginMounts(options), WORK],
-    });
-}
-
 /** The work space that a backup or a restore needs if the database has reached its quota. */
 export const workMebibytes = ({ quotaBackendBytes }: EtcdPodOptions): number =>
     Math.ceil((2 * quotaBackendBytes) / 2 ** 20) + EXTRA_WORK_MIB;
@@ -150,7 +122,7 @@ export function storePod(
     neededMebibytes = 0,
 ): k8s.types.input.core.v1.PodTemplateSpec {
     const { backup = {}, recoverStore = {} } = options;
-    const usesAzureIdentity = [backup, ...(role === "restore" ? [recoverStore] : [])].some(
+    const usesAzureIdentity = [backup, ...(role === "restore" || !options.backup ? [recoverStore] : [])].some(
         (store) => store.azure && hasIdentity(store),
     );
     const labels: Record<string, string> = usesAzureIdentity ? { "azure.workload.identity/use": "true" } : {};

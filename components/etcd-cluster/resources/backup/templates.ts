@@ -5,6 +5,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { CONTINUOUS } from "../../../../backup-restore/contract";
 import { namesOf, ordinalsOf } from "../../names";
 import type { Options } from "../../settings/options";
 import type { Logins } from "../clients/logins";
@@ -17,7 +18,7 @@ import { RESTORE_DEADLINE_SECONDS, restorePod } from "./restore-pod";
 
 const PLACEHOLDER = "template";
 
-/** Every stack has the template for a file. The other, for a source or a safety backup in a store, also needs the Node.js image. */
+/** Every stack has the template for a file. The other is for a source or a safety backup in a store. */
 export function registerRestoreTemplates(
     { name, options, parent }: Context,
     token: pulumi.Input<string>,
@@ -60,6 +61,7 @@ function restoreTemplateJob(
         approval: variables({ COMMANDED: "yes", SAFETY_STORE: usesStore && options.layout.backup && "yes" }),
     });
     const { spec } = awaitedJob(options, "restore", name, pod, { deadlineSeconds: RESTORE_DEADLINE_SECONDS });
-    const suspended = backgroundJob(options, "restore", name, pod, "suspended");
+    const annotations = usesStore && options.layout.backup?.isContinuous ? { [CONTINUOUS]: "yes" } : undefined;
+    const suspended = backgroundJob(options, "restore", name, pod, "suspended", annotations);
     return { ...suspended, spec: { ...spec, suspend: true, template: pod } };
 }

@@ -2,6 +2,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { EXIT_KILLED, EXIT_TERMINATED, RESTORE_CONTAINER } from "../../../../backup-restore/contract";
 import { namesOf } from "../../names";
 import type { Options } from "../../settings/options";
 import { annotationsOf, FORCED, metadata, NOT_AWAITED, type Annotations, type Metadata } from "../shared/metadata";
@@ -23,6 +24,13 @@ const ENDLESS_COMPLETIONS = 1000;
 
 const metadataOf = (options: Options, role: JobRole, name: string): Metadata =>
     metadata(options, name, JOB_ROLES[role](options.name), role);
+
+/** These pods do not count as failures, and are replaced. A restore that is killed may have stopped client writes. */
+const AFTER_EVICTION = { action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] };
+const AFTER_KILL = {
+    action: "Ignore",
+    onExitCodes: { containerName: RESTORE_CONTAINER, operator: "In", values: [EXIT_KILLED, EXIT_TERMINATED] },
+};
 
 interface Waiting {
     /** Only the Job's deadline ends a long wait: the provider's own timeout starts again whenever its cache resyncs. */
@@ -55,10 +63,7 @@ export function awaitedJob(
             // The scripts retry by themselves, so a second pod would fail in the same way. Exceeding the backoff limit is also
             // the only failure that Pulumi notices immediately.
             backoffLimit: 0,
-            // An evicted pod does not count as a failure.
-            podFailurePolicy: {
-                rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] }],
-            },
+            podFailurePolicy: { rules: [AFTER_EVICTION, ...(role === "restore" ? [AFTER_KILL] : [])] },
             activeDeadlineSeconds: deadlineSeconds,
             template,
         },
@@ -72,9 +77,10 @@ export function backgroundJob(
     name: string,
     template: Template,
     state?: "suspended",
+    more?: Annotations,
 ): k8s.batch.v1.JobArgs {
     // The pod that resumes the Job writes `suspend` too, so Pulumi must force its own value.
-    const annotations = annotationsOf(options, { ...NOT_AWAITED, ...(state && FORCED) });
+    const annotations = annotationsOf(options, { ...NOT_AWAITED, ...(state && FORCED), ...more });
     return {
         metadata: { ...metadataOf(options, role, name), annotations },
         spec: { ...(state && { suspend: true }), backoffLimit: ENDLESS_RETRIES, template },

@@ -10,7 +10,7 @@ main() {
     local child is_attached=no
     if [ "$1" = status ]; then exec wget -q -Y off -O - "http://127.0.0.1:$METRICS_PORT/status"; fi
     if [ "$1" = --attached ]; then is_attached=yes; shift; fi
-    export PASSWORD_FILE SCHEME CLIENT_PORT METRICS_PORT MAX_REPLICAS
+    export PASSWORD_FILE SCHEME CLIENT_PORT PEER_PORT METRICS_PORT MAX_REPLICAS
     set -- node --max-semi-space-size=2 "${PROGRAM_DIR:-$SCRIPTS_DIR/archiver}/main.js" "$@"
     if [ "$is_attached" = yes ]; then run_attached "$@"; fi
     if [ $$ != 1 ]; then exec "$@"; fi

@@ -1,14 +1,9 @@
 #!/bin/sh
-# All that `etcd-cluster restore` may run in the restore pod. contract/restore-job.ts explains the steps.
+# All that `etcd-cluster restore` may run in the restore pod. backup-restore/contract.ts explains the steps.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/env.sh"
-. "$SCRIPTS_DIR/lib/text.sh"
-. "$SCRIPTS_DIR/lib/file.sh"
-. "$SCRIPTS_DIR/lib/clock.sh"
-
-PUBLISHED='needs doing name source newer confirmation safety keys bytes current-keys current-bytes current-revision users-from users-coming users-left-out'
 
 # main REQUEST status | receive: runs that step. A pod of another request refuses it, because a later Job has the same name.
 main() {
@@ -17,17 +12,16 @@ main() {
         exit 1
     fi
     case $2 in
-        status) print_facts ;;
+        status) print_restore_status ;;
         receive) receive_file ;;
         *) exit 2 ;;
     esac
 }
 
-# print_facts: prints the published facts, and records that the command still runs.
-print_facts() {
-    file_write "$WORK_DIR/attended" "$(clock_now)"
-    if [ -e "$WORK_DIR/facts" ]; then awk -v keys=" $PUBLISHED " 'index(keys, " " $1 " ")' "$WORK_DIR/facts"; fi
-    echo 'end yes'
+# print_restore_status: prints the status, and records that the command still runs.
+print_restore_status() {
+    echo >"$WORK_DIR/attended"
+    cat "$WORK_DIR/status.json"
 }
 
 # receive_file: writes standard input to the work directory. The shell must outlive dd, because containerd 1.6 cuts the input of a

@@ -16,8 +16,7 @@ causes_file_line() {
     awk -v ordinal="$1" '$1 == ordinal' "$STATE_DIR/causes" 2>/dev/null || true
 }
 
-# causes_file_first_final ORDINAL: prints the first final line about that pod or the whole cluster, or nothing. An empty ORDINAL
-# matches every pod.
+# causes_file_first_final: prints the first final line, or nothing.
 causes_file_first_final() {
-    awk -v only="$1" '$3 == "final" && (only == "" || $1 == "-" || $1 == only "") { print; exit }' "$STATE_DIR/causes" 2>/dev/null || true
+    awk '$3 == "final" { print; exit }' "$STATE_DIR/causes" 2>/dev/null || true
 }

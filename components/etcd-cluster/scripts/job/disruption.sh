@@ -1,5 +1,5 @@
 #!/bin/sh
-# The checks and deletions that the rollout, the restore and the replacement of a lost member share.
+# The checks and deletions that the rollout and the replacement of a lost member share.
 #
 # Sets: KUBE_ERROR
 

@@ -10,8 +10,3 @@ json_escape() {
 json_number() {
     sed -n 's/.*"'"$2"'":\(-\{0,1\}[0-9]*\)[^0-9].*/\1/p' "$1"
 }
-
-# json_text FILE KEY: prints a string that has no escapes, or nothing.
-json_text() {
-    sed -n 's/.*"'"$2"'":"\([^"]*\)".*/\1/p' "$1"
-}

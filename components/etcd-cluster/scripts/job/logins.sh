@@ -13,9 +13,10 @@ logins_survived_recovery() {
     [ "$(cluster_state_get logins-recovered)" = "$(cluster_state_get recovered)" ]
 }
 
-# logins_record: records that etcd has the desired users. Fails with KUBE_ERROR.
+# logins_record AUTH_REVISION: records that etcd has the desired users as of that revision, which may be empty. Fails with KUBE_ERROR.
 logins_record() {
-    cluster_state_ensure logins "$LOGINS" && cluster_state_ensure logins-recovered "$(cluster_state_get recovered)"
+    cluster_state_ensure logins-revision "${1:-}" && cluster_state_ensure logins "$LOGINS" &&
+        cluster_state_ensure logins-recovered "$(cluster_state_get recovered)"
 }
 
 # logins_warning: prints, after a space, the access that the settings revoke but that etcd still grants.

@@ -19,8 +19,3 @@ query_etcd() {
     esac
     return 1
 }
-
-# query_is_wrong_password: whether the last query_etcd failed on authentication.
-query_is_wrong_password() {
-    text_contains 'authentication failed' "$CTL_ERROR"
-}

@@ -4,11 +4,10 @@
 
 TERMINAL_SECONDS=${TERMINAL_SECONDS:-90}
 
-# terminal_cause [ORDINAL]: prints the first final line of the causes file once its KIND has persisted for TERMINAL_SECONDS. With
-# ORDINAL, causes of other pods are ignored.
+# terminal_cause: prints the first final line of the causes file once its KIND has persisted for TERMINAL_SECONDS.
 terminal_cause() {
     local cause
-    cause=$(causes_file_first_final "${1:-}")
+    cause=$(causes_file_first_final)
     if [ -z "$cause" ]; then
         rm -f "$STATE_DIR/terminal-since"
         return

@@ -43,6 +43,7 @@ env_use_state_dir "${STATE_DIR:-/state}"  # a volume in memory, which lives as l
 COMMAND_NAME=$REQUEST_NAME-command        # the ConfigMap with the request of the etcd-cluster command
 DATA_DIR=$DATA_ROOT/default.etcd
 DATABASE=$DATA_DIR/member/snap/db
+QUARANTINE=$DATA_ROOT/set-aside           # the newest quarantined data; earlier copies have a number appended
 SAFETY_COPY=$DATA_ROOT/before-rollback    # with a request's nonce appended, the data that this rollback has replaced
 PASSWORD_FILE=$SECRETS_DIR/root-password/$PASSWORD_KEY
 ORDINAL=${POD_NAME##*-}

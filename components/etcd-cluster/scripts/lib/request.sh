@@ -6,8 +6,6 @@
 REPEAT_REQUEST="pulumi up --replace '**:RandomString::*-recovery'"
 # The remediation for a snapshot that does not fit on the volume.
 NO_SPACE_HINT="Raise storageSize, or restore onto an empty volume: see docs/disaster-recovery.md, 'The data does not fit'"
-# The remediation for a safety copy that only a member's volume has.
-SAVE_SAFETY_COPY="etcd-cluster snapshot save before-rollback.db --safety-copy -n $POD_NAMESPACE --name $SET_NAME"
 
 # request_pending: prints the recovery request, unless it was already completed or refused.
 request_pending() {

@@ -11,12 +11,11 @@ root_token_flag() {
     echo "--auth-token=jwt,sign-method=HS256,priv-key=$SCRATCH_DIR/token-key"
 }
 
-# root_token [AUTH_REVISION]: prints a JWT for root. busybox has no HMAC, but the key has 64 letters from a to p, so `tr` can do its
-# two XORs.
-# shellcheck disable=SC2120 # backup/lib/gateway.sh passes the argument
+# root_token: prints a JWT for root, with an auth revision that is never too old. busybox has no HMAC, but the key has 64 letters from a
+# to p, so `tr` can do its two XORs.
 root_token() {
     local claims
-    claims=$(printf '{"alg":"HS256","typ":"JWT"}' | root_base64url).$(printf '{"username":"root","revision":%s}' "${1:-1e15}" | root_base64url)
+    claims=$(printf '{"alg":"HS256","typ":"JWT"}' | root_base64url).$(printf '{"username":"root","revision":1e15}' | root_base64url)
     printf '%s.' "$claims"
     {
         tr 'a-p' '=>?89:;45670123,' <"$SCRATCH_DIR/token-key"
@@ -37,24 +36,24 @@ root_base64url() {
     base64 | tr -d '=\n' | tr '+/' '\055_'
 }
 
-# root_post PORT METHOD JSON [TOKEN [SECONDS]]: calls the JSON gateway on that local port and prints the response; fails with CTL_ERROR.
+# root_post PORT METHOD JSON: calls the JSON gateway on that local port and prints the response; fails with CTL_ERROR.
 # wget would expose the token in its arguments.
 root_post() {
-    local answer="$SCRATCH_DIR/root-answer" limit="${5:-$ROOT_REQUEST_SECONDS}"
+    local answer="$SCRATCH_DIR/root-answer"
     : >"$answer"
     # shellcheck disable=SC2094 # the request only checks whether the answer has begun
-    root_write_request "$2" "$3" "$answer" "${4-$(root_token)}" "$limit" | { timeout "$limit" nc "$LOCAL_ADDRESS" "$1" || echo 'no answer from etcd'; } >>"$answer" 2>/dev/null
+    root_write_request "$2" "$3" "$answer" | { timeout "$ROOT_REQUEST_SECONDS" nc "$LOCAL_ADDRESS" "$1" || echo 'no answer from etcd'; } >>"$answer" 2>/dev/null
     CTL_ERROR=$(tail -n 1 "$answer" | cut -c 1-300)
     grep -q '^HTTP/1.. 200' "$answer" && tail -n 1 "$answer"
 }
 
-# root_write_request METHOD JSON ANSWER_FILE TOKEN SECONDS: prints the HTTP request, and waits for the answer. etcd cancels a request once its
+# root_write_request METHOD JSON ANSWER_FILE: prints the HTTP request, and waits for the answer. etcd cancels a request once its
 # client stops sending.
 root_write_request() {
     local since
     since=$(clock_now)
-    printf 'POST /v3/%s HTTP/1.0\r\nAuthorization: %s\r\nContent-Length: %s\r\n\r\n%s' "$1" "$4" "$(printf '%s' "$2" | wc -c)" "$2"
-    until [ -s "$3" ] || clock_elapsed "$since" "$5"; do sleep 0.1; done
+    printf 'POST /v3/%s HTTP/1.0\r\nAuthorization: %s\r\nContent-Length: %s\r\n\r\n%s' "$1" "$(root_token)" "$(printf '%s' "$2" | wc -c)" "$2"
+    until [ -s "$3" ] || clock_elapsed "$since" "$ROOT_REQUEST_SECONDS"; do sleep 0.1; done
 }
 
 # root_reset PORT: gives root the password from the Secret; fails with CTL_ERROR. If the data has auth off, it deletes root instead,

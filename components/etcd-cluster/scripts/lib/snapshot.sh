@@ -65,12 +65,6 @@ snapshot_revision_bump() {
     echo "$bump"
 }
 
-# snapshot_checksums DIRECTORY: prints the MD5 of each file of a data directory. The checksums only have to expose accidental damage,
-# and busybox takes several times as long for SHA-256.
-snapshot_checksums() {
-    (cd "$1" && md5sum member/*/*)
-}
-
 # snapshot_minor_version: prints the minor version of this container's etcd, such as 3.6.
 snapshot_minor_version() {
     etcd --version | awk -F '[ .]' 'NR == 1 { print $3 "." $4 }'

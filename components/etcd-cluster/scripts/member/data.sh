@@ -41,22 +41,15 @@ data_join_failed() {
     membership_is_learner "$(membership_by_id "$(file_read "$DATA_ROOT/member-id")")"
 }
 
-# data_quarantine: moves obsolete data to `set-aside`, or deletes it if space is short. A learner's data never replaces an earlier
-# copy: the voters have it too, while the earlier copy may be unique. The state files that led here are removed last, so that an
-# interrupted run is repeated.
+# data_quarantine: quarantines obsolete data. The state files that led here are removed last, so that an interrupted run is repeated.
 data_quarantine() {
-    local used free
-    if [ -e "$DATA_ROOT/joining" ] && [ -d "$DATA_ROOT/set-aside" ]; then
-        log "deleting the data that member $(file_read "$DATA_ROOT/member-id") received as a learner"
-        rm -rf "$DATA_DIR"
-    else
-        log "quarantining the data of member $(file_read "$DATA_ROOT/member-id")"
-        rm -rf "$DATA_ROOT/set-aside"
-        used=$(du -sk "$DATA_DIR" | cut -f 1)
-        free=$(df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $4 }')
-        if [ "$free" -gt $((used * 2)) ]; then mv "$DATA_DIR" "$DATA_ROOT/set-aside"; else rm -rf "$DATA_DIR"; fi
-    fi
+    if data_is_kept_by_quorum; then quarantine_add yes; else quarantine_add no; fi
     data_forget
+}
+
+# data_is_kept_by_quorum: whether the voters have every write of this data, because it is a learner's, or they serve its own generation.
+data_is_kept_by_quorum() {
+    [ -e "$DATA_ROOT/joining" ] || { ! generation_differs && etcd_ask_others "$(cluster_state_max_members)" "$(disk_cluster_id)"; }
 }
 
 # data_keep_as_safety_copy NONCE: keeps the data that this rollback replaces, until the restore Job or the command has saved it elsewhere.
@@ -76,16 +69,4 @@ data_keep_as_safety_copy() {
 data_forget() {
     disk_forget_member
     rm -f "$DATA_ROOT/life" "$DATA_ROOT/unnoted" "$STATE_DIR/exited" "$STATE_DIR/fenced" "$STATE_DIR/superseded"
-}
-
-# data_prune_quarantine: deletes the quarantined data when the volume fills up.
-data_prune_quarantine() {
-    local used
-    if [ ! -e "$DATA_ROOT/set-aside" ]; then return 0; fi
-    clock_every 60 prune-quarantine || return 0
-    used=$(df -P "$DATA_ROOT" | awk 'NR == 2 { sub(/%/, "", $5); print $5 }')
-    if text_is_number "$used" && [ "$used" -ge 70 ]; then
-        log "the volume is $used% full: deleting the quarantined data in set-aside"
-        rm -rf "$DATA_ROOT/set-aside"
-    fi
 }

@@ -1,17 +1,28 @@
 #!/bin/sh
-# How large a backup the member's volume can take. The restore Job and the command both ask the member.
+# The free space on the volume, and the quarantined data that may be deleted for more; see quarantine.sh.
 
-MARGIN_KB=16384                           # free space for a member that keeps writing during the copy
-
-# free_space_for_directory: prints the KB for a new data directory. Its WAL files later take the space of the old ones, if there are any.
-free_space_for_directory() {
-    local reserve="$RESTORE_OVERHEAD_KB"
-    if [ -d "$DATA_DIR/member/wal" ]; then reserve=$MARGIN_KB; fi
-    echo $(($(df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $4 }') - reserve))
+# free_space_kb: prints the KB that are free now.
+free_space_kb() {
+    df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $4 }'
 }
 
-# free_space_for_backup: prints the same with the quarantined data and earlier restores' directories, which receive.sh may delete.
-free_space_for_backup() {
-    du -sk "$DATA_ROOT/set-aside" "$DATA_ROOT/incoming"* "$DATA_ROOT"/backup-*.db/ 2>/dev/null |
-        awk -v sum="$(free_space_for_directory)" '{ sum += $1 } END { printf "%.0f\n", sum }'
+# free_space_reclaimable_kb [PATH...]: prints the KB that are free once the expendable data and these paths are deleted.
+# shellcheck disable=SC2120 # receive.sh passes the paths
+free_space_reclaimable_kb() {
+    local mark
+    for mark in "$QUARANTINE"*/expendable; do
+        if [ -e "$mark" ]; then set -- "$@" "${mark%/*}"; fi
+    done
+    du -sk /dev/null "$@" 2>/dev/null | awk -v sum="$(free_space_kb)" '{ sum += $1 } END { printf "%.0f\n", sum }'
+}
+
+# free_space_reclaim KB: deletes the expendable data unless that much is free. The mark goes last, so that an interrupted run is repeated.
+free_space_reclaim() {
+    local mark
+    for mark in "$QUARANTINE"*/expendable; do
+        if [ ! -e "$mark" ] || [ "$(free_space_kb)" -ge "$1" ]; then continue; fi
+        log "deleting the quarantined data in ${mark%/*} for its space. It has no write that is not kept elsewhere"
+        rm -rf "${mark%/*}/member"
+        rm -rf "${mark%/*}"
+    done
 }

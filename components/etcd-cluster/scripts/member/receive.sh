@@ -8,6 +8,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/env.sh"
 . "$SCRIPTS_DIR/lib/text.sh"
 . "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/log.sh"
 . "$SCRIPTS_DIR/lib/snapshot.sh"
 . "$SCRIPTS_DIR/member/free-space.sh"
 
@@ -16,7 +17,7 @@ INCOMING=$DATA_ROOT/incoming              # with a suffix, a copy in progress; w
 # main describe | unpack KB COPY | accept NAME COPY | discard: runs that step.
 main() {
     case $1 in
-        describe) echo "$(free_space_for_backup) $(snapshot_minor_version) $(df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $2 }')" ;;
+        describe) describe_volume ;;
         unpack) unpack "$2" "$INCOMING-$3" ;;
         accept) accept "$DATA_ROOT/$2" "$INCOMING-$3" ;;
         discard) discard ;;
@@ -24,17 +25,24 @@ main() {
     esac
 }
 
-# unpack KB DIRECTORY: extracts the archive on standard input, and prints the checksums of its files.
+# describe_volume: prints the KB that a copy can use, the minor version of etcd, and the KB of the whole volume.
+describe_volume() {
+    local free
+    free=$(free_space_reclaimable_kb "$INCOMING"* "$DATA_ROOT"/backup-*.db/)
+    echo "$free $(snapshot_minor_version) $(df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $2 }')"
+}
+
+# unpack KB DIRECTORY: extracts the archive on standard input, which needs KB, and prints the checksums of its files.
 unpack() {
     local flushing
     discard
-    if [ "$(free_space_for_directory)" -lt "$1" ]; then rm -rf "$DATA_ROOT/set-aside"; fi
+    free_space_reclaim "$1"
     mkdir -m 700 "$2"
     tar -x -o -C "$2"
     # shellcheck disable=SC2046 # one word per path; etcd's paths contain no spaces
     file_flush $(find "$2") &
     flushing=$!
-    snapshot_checksums "$2"
+    (cd "$2" && md5sum member/*/*)
     wait "$flushing"
 }
 

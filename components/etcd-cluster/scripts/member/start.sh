@@ -53,6 +53,8 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/member/expiry.sh"
 . "$SCRIPTS_DIR/member/disk.sh"
 . "$SCRIPTS_DIR/member/plan.sh"
+. "$SCRIPTS_DIR/member/free-space.sh"
+. "$SCRIPTS_DIR/member/quarantine.sh"
 . "$SCRIPTS_DIR/member/data.sh"
 . "$SCRIPTS_DIR/member/crash.sh"
 . "$SCRIPTS_DIR/member/identity.sh"
@@ -180,7 +182,10 @@ should_restore_snapshot() {
 
 # start_without_data: one attempt by a pod without data. Succeeds if etcd may start or a restore was started.
 start_without_data() {
-    if ! volume_is_writable; then return 1; fi
+    if ! volume_is_writable; then
+        if quarantine_exists && cluster_state_read; then quarantine_prune; fi
+        return 1
+    fi
     if ! cluster_state_read; then
         log_reason wait-api "WAITING: cannot read ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR. This pod has no data and cannot tell whether a cluster exists, so etcd is not started."
         return 1
@@ -211,7 +216,7 @@ handle_exit() {
     file_write "$STATE_DIR/exited" "$1"
     count_failed_join "$1"
     if [ "$2" -ge "$STABLE_RUN_SECONDS" ]; then PAUSE=1; fi
-    data_prune_quarantine || true
+    free_space_reclaim "$(quarantine_needed_kb)" || true
     log_phase waiting
     if launch_asked_for_restart; then return; fi
     log_reason queued "etcd exited after $2 s with status $1"

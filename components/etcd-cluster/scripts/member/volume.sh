@@ -72,7 +72,7 @@ volume_is_writable() {
         log_reason wait-volume-unusable "WAITING: cannot write to the volume at $DATA_ROOT as user $(id -u) ($(sed -n 1p "$SCRATCH_DIR/volume-error" | cut -c 1-200)); is it full, read-only, or owned by another user? Nothing was changed. $REMOUNT_HINT"
         return 1
     fi
-    free=$(df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $4 }')
+    free=$(free_space_kb)
     if text_is_number "$free" && [ "$free" -lt "$WAL_KB" ]; then
         log_reason wait-volume-full "WAITING: the volume at $DATA_ROOT has $((free / 1024)) MB free, and etcd needs $((WAL_KB / 1024)) MB for its write-ahead log alone. Nothing was changed. Free some space (set-aside may hold quarantined data) or use larger volumes. See docs/troubleshooting.md, 'Unreadable or unwritable volume'."
         return 1

@@ -73,7 +73,7 @@ read_statefulset() {
     if [ -s "$SCRATCH_DIR/answer" ]; then read -r REPLICAS MIGRATED <"$SCRATCH_DIR/answer" || true; fi
 }
 
-# check_safety_copy: refuses while a volume has the only copy of the data that the last rollback has replaced; see backup/lib/safety.sh.
+# check_safety_copy: refuses while a volume has the only copy of the data that the last rollback has replaced; see backup-restore/restore/safety.ts.
 check_safety_copy() {
     local copy saved
     retry read_safety_keys || refuse_migration "cannot read ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"

@@ -23,11 +23,17 @@ applied_write_checksums() {
     (cd "$directory" && md5sum -- *) | cut -c 1-12,34- >"$SCRATCH_DIR/checksums"
 }
 
-# applied_stamp: prints a checksum of the cluster's identity and its auth revision, or nothing. etcd 3.4 reports no such revision.
+# applied_stamp: prints a checksum of the cluster's identity and its auth revision, or nothing.
 applied_stamp() {
     local revision
-    revision=$(etcd_ctl "$VOTER" auth status | grep '^AuthRevision: ') || return 0
-    echo "$(cluster_state_get formed) $(cluster_state_get recovered) $revision" | md5sum | cut -c 1-12
+    revision=$(applied_auth_revision)
+    if [ -z "$revision" ]; then return 0; fi
+    echo "$(cluster_state_get formed) $(cluster_state_get recovered) AuthRevision: $revision" | md5sum | cut -c 1-12
+}
+
+# applied_auth_revision: prints etcd's auth revision, or nothing. etcd 3.4 reports none.
+applied_auth_revision() {
+    etcd_ctl "$VOTER" auth status | sed -n 's/^AuthRevision: //p'
 }
 
 # applied_record: records that etcd has every declaration. Without the record, the next rollout only takes longer.

@@ -19,7 +19,7 @@ clients_reconcile_if_changed() {
 clients_reconcile() {
     clients_find_voter && etcd_ctl "$VOTER" role list >"$SCRATCH_DIR/roles" && clients_delete_undeclared || return 1
     if [ -e "$CLIENTS" ]; then clients_ensure_changed || return 1; fi
-    if revocation_record && logins_record; then return 0; fi
+    if revocation_record && logins_record "$(applied_auth_revision)"; then return 0; fi
     CTL_ERROR="etcd has them, but the cluster state could not be updated: $KUBE_ERROR"
     return 1
 }

@@ -51,7 +51,7 @@ check_image() {
     printf -- '- image %s the etcd image cannot be pulled: %s\n' "$(classify_image "$text")" "$text" >"$STATE_DIR/causes"
     log_status "waiting: the etcd image cannot be pulled: $text"
     event_report_status
-    text=$(terminal_cause '')
+    text=$(terminal_cause)
     if [ -n "$text" ]; then end_job "$(causes_file_get text "$text")"; fi
 }
 

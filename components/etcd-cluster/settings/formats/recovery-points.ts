@@ -2,7 +2,7 @@
 import { parseBackupName } from "../../../../backup-restore/contract";
 import { parseTime } from "../values/times";
 
-/** The name of a source, and the ID of the cluster whose data it replaces; see scripts/backup/lib/approval.sh. */
+/** The name of a source, and the ID of the cluster whose data it replaces; see backup-restore/restore/approval.ts. */
 export function isConfirmation(value: unknown): boolean {
     const [, name = ""] = typeof value === "string" ? (/^(.*)@(?:member-)?[0-9a-f]{1,16}$/.exec(value) ?? []) : [];
     return parseBackupName(name) !== undefined || /^file-[0-9a-f]{16}$/.test(name);

@@ -34,7 +34,7 @@ join_step() {
         log_reason wait-name-conflict "WAITING to join: the cluster that joinExisting names already has members named $(adoption_name_conflicts | tr '\n' ' ')like the pods of this stack. Nothing was changed there. Run etcd-cluster migrate back, and recreate this stack with another name."
         return 1
     fi
-    if ! adoption_is_compatible "$VOTER" || ! adoption_keeps_promotions; then return 1; fi
+    if ! adoption_is_compatible "$VOTER" || ! adoption_keeps_promotions || ! quarantine_leaves_room; then return 1; fi
     mine=$(membership_by_url "$(pod_peer_url "$ORDINAL")")
     # An entry with another URL (another cluster domain, say) still belongs to this pod, and its data is lost too.
     if [ -z "$mine" ]; then mine=$(membership_by_name "$POD_NAME"); fi

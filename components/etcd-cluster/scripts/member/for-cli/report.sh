@@ -10,7 +10,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/clock.sh"
 . "$SCRIPTS_DIR/member/sample.sh"
 
-CONTRACT_VERSION=1                        # that of contract/version.ts
+CONTRACT_VERSION=2                        # that of contract/version.ts
 
 # main: prints the record. A part that cannot be read is left out, and hides no other part.
 main() {

@@ -73,7 +73,7 @@ reconcile_round() {
     # The preStop hook owns the status of a leaving member.
     if [ ! -e "$STATE_DIR/leaving" ]; then log_reason starting "member $SERVER_ID is up"; fi
     address_update_peer_url || return 1
-    data_prune_quarantine
+    if [ "$CLUSTER_STATE_SEEN" = yes ] && quarantine_exists && clock_every 60 prune-quarantine; then quarantine_prune; fi
     scale_down_reconcile
 }
 

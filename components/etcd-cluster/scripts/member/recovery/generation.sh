@@ -78,7 +78,7 @@ generation_matches_request() {
 }
 
 # generation_is_rollback: whether the restore Job has begun the requested recovery although a quorum serves, because the user
-# confirmed that; see backup/lib/rollback.sh.
+# confirmed that; see backup-restore/restore/rollback.ts.
 generation_is_rollback() {
     generation_matches_request && [ "$(cluster_state_get rollback)" = "$(generation_current)" ]
 }

@@ -56,7 +56,7 @@ restore_to_staging() {
         mv "$1" "$DATA_ROOT/restored" && file_flush "$DATA_ROOT"
         return
     fi
-    if [ "$(snapshot_file_space_left "$1" keep)" -lt 0 ]; then rm -rf "$DATA_ROOT/set-aside"; fi
+    free_space_reclaim "$(snapshot_file_needed_kb "$1")"
     if [ "$1" = "$DATABASE" ]; then restore_copy_database; else restore_copy "$1"; fi || return 1
     # shellcheck disable=SC2086 # one word per path; etcd's paths contain no spaces
     paths=$(find "$DATA_ROOT/restored.part") && file_flush $paths &&
@@ -125,21 +125,31 @@ restore_record_lineage() {
     cluster_state_ensure previous-cluster-ids "$ids"
 }
 
+# restore_record_replaced: records the ID that this restore replaces, so that its backups expire. Only the last ten are listed.
+restore_record_replaced() {
+    local id earlier
+    id=$(cluster_state_cluster_id)
+    earlier=$(cluster_state_get replaced-clusters | tr -cd '0-9a-f: ' | cut -d ' ' -f 1-9)
+    if [ -z "$id" ] || text_contains " $id:" " $earlier"; then return 0; fi
+    cluster_state_set replaced-clusters "$id:$(date -u +%s)${earlier:+ $earlier}"
+}
+
 # restore_retire_old_data FILE: quarantines or keeps the old data, and removes its records. The epoch continues from the ConfigMap in which the
 # recovery was claimed; with a lower epoch this volume would look rolled back.
 restore_retire_old_data() {
-    # Keep even a learner's data, because no other member has a copy.
-    rm -f "$DATA_ROOT/joining"
+    local is_expendable=no
     if [ "$1" = "$DATABASE" ]; then
         rm -f "$DATA_ROOT/forced"
         file_flush "$DATA_ROOT"
-        # Data that the restored directory has too must not replace an earlier copy, which may be unique.
-        if [ -d "$DATA_ROOT/set-aside" ]; then rm -rf "$DATA_DIR"; fi
     fi
+    # The restored directory has the writes of the member's own database. A rollback without a safety copy has found no key.
+    if [ "$1" = "$DATABASE" ] || generation_is_rollback; then is_expendable=yes; fi
     if [ "$(cluster_state_get safety-copy | cut -d ' ' -f 1)" = "$(request_nonce "$REQUEST")" ]; then
         data_keep_as_safety_copy "$(request_nonce "$REQUEST")"
     elif [ -d "$DATA_DIR" ]; then
-        data_quarantine
+        quarantine_add "$is_expendable"
+        free_space_reclaim "$(quarantine_needed_kb)"
+        data_forget
     fi
     disk_forget_member
     epoch_increment
@@ -183,6 +193,7 @@ restore_resume() {
             return
         fi
         restore_record_lineage "$file"
+        restore_record_replaced
         restore_retire_old_data "$file"
         restore_mark_next_steps "$file"
         recovery_start_generation "$REQUEST"

@@ -47,18 +47,14 @@ snapshot_file_problem() {
 # snapshot_file_space_problem FILE: prints why there is no space to restore FILE, or nothing.
 snapshot_file_space_problem() {
     local left
-    left=$(snapshot_file_space_left "$1")
+    left=$(($(free_space_reclaimable_kb) - $(snapshot_file_needed_kb "$1")))
     if [ "$left" -ge 0 ]; then return 0; fi
     printf 'the volume lacks %s MB to restore %s beside the existing data, which is kept until the restore is complete. %s' $((1 - left / 1024)) "$1" "$NO_SPACE_HINT"
 }
 
-# snapshot_file_space_left FILE [keep]: prints the KB left free after a restore. Quarantined data counts as free, unless `keep`.
-snapshot_file_space_left() {
-    local free needed spare=0
-    free=$(df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $4 }')
-    needed=$(($(stat -c %s "$1") / 1024 + $(snapshot_file_overhead "$1")))
-    if [ "${2:-}" != keep ] && [ -d "$DATA_ROOT/set-aside" ]; then spare=$(du -sk "$DATA_ROOT/set-aside" | cut -f 1); fi
-    echo $((free + spare - needed))
+# snapshot_file_needed_kb FILE: prints the free space that a restore of FILE needs.
+snapshot_file_needed_kb() {
+    echo $(($(stat -c %s "$1") / 1024 + $(snapshot_file_overhead "$1")))
 }
 
 # snapshot_file_overhead FILE: prints the KB that a restore needs besides the copy of FILE. A recovery needs no more than a
