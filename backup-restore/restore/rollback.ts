@@ -112,10 +112,11 @@ export async function rollBack(
     consequence.text = ROLLBACK_BEGUN;
 }
 
-/** The members may delete the data of these generations. One whose safety copy was lost is left out. */
+/** The members may delete the data of these generations. One whose rollback was abandoned, or whose safety copy was lost, is left out. */
 function listRolledBack({ data }: State): string {
     const wasLost = data["safety-saved"] === `${data.rollback?.split(" ")[1]} lost`;
-    const earlier = data["rolled-back"]?.split(",").slice(wasLost ? 1 : 0, KEPT_ROLLBACKS) ?? [];
+    const isSaved = data.recovered === data.rollback && !wasLost;
+    const earlier = data["rolled-back"]?.split(",").slice(isSaved ? 0 : 1, KEPT_ROLLBACKS) ?? [];
     return [`${data.formed}/${data.recovered ?? ""}`, ...earlier].join();
 }
 

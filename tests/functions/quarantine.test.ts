@@ -61,6 +61,11 @@ describe("quarantined data", () => {
         assert.equal(quarantine(unsaved().has("data/cluster-id", "z9"), "b2"), "joins");
     });
 
+    it("stays if the rollback that named it was abandoned, because its cluster took writes again", () => {
+        const state = ["formed b2", "recovered 1 later", "rollback 0 n backup-n.db", "rolled-back a1/"];
+        assert.equal(quarantine(member(...state), "b2"), "fenced newest");
+    });
+
     it("never replaces an earlier copy that must stay", () => {
         const withEarlier = (shell: Shell) => shell.has("data/set-aside/member/db", "earlier");
         const twice = withEarlier(member("formed b2")).has("data/set-aside-2/member/db", "oldest");

@@ -42,7 +42,7 @@ interface RecoveryState {
     "recovery-hold"?: string;
     /** The user confirmed this restore of a serving cluster, and client writes are stopped. Members stop without a veto period. */
     rollback?: RecoveryRequest;
-    /** `CLUSTER_ID/GENERATION,...`: the data that rollbacks have replaced, newest first. Members may delete it, but the first only once its safety copy is saved. */
+    /** `CLUSTER_ID/GENERATION,...`: the data that rollbacks have replaced, newest first. Members may delete it, but the first only once that rollback is completed and saved. */
     "rolled-back"?: string;
     /**
      * `NONCE file`, or `NONCE store KEY=VALUE ...`: the member of that request keeps the data that it replaces, until that is saved there.

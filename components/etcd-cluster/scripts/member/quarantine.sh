@@ -35,13 +35,19 @@ quarantine_needed_kb() {
     echo $((${ETCD_QUOTA_BACKEND_BYTES:-0} / 1024 + RESTORE_OVERHEAD_KB))
 }
 
+# quarantine_last_rollback_is_saved: whether the last rollback was completed, and its safety copy is saved or was not needed.
+quarantine_last_rollback_is_saved() {
+    local rollback
+    rollback=$(cluster_state_get rollback)
+    [ "$rollback" = "$(cluster_state_get recovered)" ] && [ -z "$(request_unsaved_ordinal)" ] &&
+        [ "$(cluster_state_get safety-saved)" != "$(request_nonce "$rollback") lost" ]
+}
+
 # quarantine_prune: marks what the cluster state just read shows as rolled back and saved, and deletes expendable data if space is short.
 quarantine_prune() {
     local directory saved
     saved=$(cluster_state_get rolled-back),
-    if [ -n "$(request_unsaved_ordinal)" ] || [ "$(cluster_state_get safety-saved)" = "$(request_nonce "$(cluster_state_get rollback)") lost" ]; then
-        saved=${saved#*,}
-    fi
+    if ! quarantine_last_rollback_is_saved; then saved=${saved#*,}; fi
     for directory in "$QUARANTINE"*; do
         if [ -s "$directory/origin" ] && text_contains ",$(cat "$directory/origin")," ",$saved"; then true >"$directory/expendable" || true; fi
     done
